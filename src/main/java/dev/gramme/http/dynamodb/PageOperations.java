@@ -91,7 +91,7 @@ class PageOperations implements Operations {
         return query(call, stored, asked, List.of(condition), backwards, last -> index == null && key.range() == null);
     }
 
-    /** Reads a page of the items of several conditions, one after the other. The starting key belongs to the first. */
+    /** Reads a page of the items of several conditions, one after the other. None may end before the starting key. */
     Uni<ObjectNode> query(
             Call call,
             StoredTable stored,
@@ -109,7 +109,7 @@ class PageOperations implements Operations {
             // Permissions may be limited to some partition keys. A global index spans all of them, so it needs the
             // permission for the whole table (null).
             call.require(Permission.READ, table.name(), index != null && index.isGlobal() ? null : condition.hash());
-            Item start = walks.isEmpty() ? asked.start() : null;
+            Item start = asked.start() instanceof Item last && condition.holdsFor(last) ? last : null;
             if (condition.range().isEmpty()) {
                 continue;
             }

@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -190,6 +191,20 @@ public record KeyCondition(KeySchema key, List<Value.Scalar> equal, Interval ran
         }
         return key.ranges().isEmpty()
                 || (attributes.get(equal.size()).of(item) instanceof Value.Scalar value && range.contains(value));
+    }
+
+    /** Whether a read in this direction has passed all selected sort keys when it reaches that of the item. */
+    public boolean endsBefore(Item item, boolean backwards) {
+        List<KeySchema.Attribute> attributes = key.attributes();
+        for (int i = key.hashes().size(); i <= equal.size() && i < attributes.size(); i++) {
+            Interval selected = i < equal.size() ? Interval.of(equal.get(i)) : range;
+            Value.Scalar value = Objects.requireNonNull(attributes.get(i).of(item));
+            if (!selected.contains(value)) {
+                boolean isAboveItem = selected.from().compareWith(Interval.Cut.before(value)) > 0;
+                return selected.isEmpty() || isAboveItem == backwards;
+            }
+        }
+        return false;
     }
 
     /** Returns the attributes that have the same value in all items that the condition selects. */

@@ -8,7 +8,9 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -150,13 +152,26 @@ public final class SelectPlan {
     }
 
     /**
-     * Returns the queries that remain after a page that ended with {@code lastKey}, beginning with the one that matches
-     * that key. Returns all of them for null, and none if no query matches.
+     * Returns the queries that remain after a page that ended with {@code lastKey}: all of them for null, and none if
+     * no query has its partition key. It may lie between two queries, because nodes of version 0.5 read wider ranges.
      */
     public List<KeyCondition> from(@Nullable Item lastKey) {
-        return queries.stream()
-                .dropWhile(query -> lastKey != null && !query.holdsFor(lastKey))
+        if (lastKey == null) {
+            return List.copyOf(queries);
+        }
+        List<Value.Scalar> hashes = key.hashes().stream()
+                .map(hash -> Objects.requireNonNull(hash.of(lastKey)))
                 .toList();
+        Predicate<KeyCondition> hasPartitionKey = query -> query.hashes().equals(hashes);
+        if (queries.stream().noneMatch(hasPartitionKey)) {
+            return List.of();
+        }
+
+        List<KeyCondition> left = queries.stream()
+                .dropWhile(hasPartitionKey.negate())
+                .dropWhile(hasPartitionKey.and(query -> query.endsBefore(lastKey, backwards)))
+                .toList();
+        return left.isEmpty() ? List.of(new KeyCondition(key, hashes, Interval.NONE)) : left;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.gramme.http.dynamodb;
 
 import static dev.gramme.http.dynamodb.TableSpec.table;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -11,6 +12,7 @@ import dev.gramme.model.statement.Statement;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.WireItems;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -101,6 +103,40 @@ class SelectRangesTest {
         String text = "SELECT * FROM shop.byDigits WHERE id = 'a' AND (tens > 1 OR (tens = 1 AND ones > 1))";
 
         assertThat(pages(text, 2, false)).containsExactly(items.subList(1, 3), items.subList(3, 4));
+    }
+
+    /** Version 0.5 reads wider ranges and filters them, so its pages can end on any item of a partition key. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            shop; nr > 11 AND nr < 22; id, nr; id nr
+            shop; nr <> 12; id DESC, nr DESC; id nr
+            shop.byDigits; (tens = 1 AND ones > 1) OR (tens = 2 AND ones < 2); id, tens; id nr tens ones
+            shop.byDigits; tens IN [1, 2] AND ones <> 1; id DESC, tens DESC; id nr tens ones
+            """)
+    void a_token_may_name_a_key_between_the_ranges(String source, String range, String order, String keyNames) {
+        String text = "SELECT * FROM %s WHERE id IN ['a', 'b'] AND (%s) ORDER BY %s".formatted(source, range, order);
+        List<Item> matching = pages(text, 9, false).getFirst();
+        List<Item> ordered = order.contains("DESC") ? items.reversed() : items;
+        ObjectNode request = Replies.object().put("Statement", text).put("Limit", 1);
+        String hashOfStatement = dynamo.send("ExecuteStatement", request.toString())
+                .at("/NextToken")
+                .asText()
+                .substring(0, 16);
+
+        for (int i = 0; i < ordered.size(); i++) {
+            Item lastKey = ordered.get(i).only(List.of(keyNames.split(" ")));
+            byte[] json = WireItems.json(lastKey).toString().getBytes(UTF_8);
+            request.put("Limit", 9)
+                    .put("NextToken", hashOfStatement + Base64.getEncoder().encodeToString(json));
+            Answer answer = dynamo.send("ExecuteStatement", request.toString());
+
+            answer.isOk();
+            assertThat(answer.at("/Items").valueStream().map(WireItems::item).toList())
+                    .isEqualTo(ordered.stream()
+                            .skip(i + 1L)
+                            .filter(matching::contains)
+                            .toList());
+        }
     }
 
     @Test
