@@ -70,7 +70,7 @@ public final class Operator {
         Runnable retry = () -> timeline.after(RETRY_NANOS, () -> attempt(task, number + 1));
         List<ClusterCommand.Stage> stages =
                 task.alternatives().get(number % task.alternatives().size());
-        stageFrom(task, stages, 0, () -> plan(task, retry), retry);
+        stageFrom(task, stages, 0, () -> plan(task, number == ATTEMPTS - 1, retry), retry);
     }
 
     private void stageFrom(Task task, List<ClusterCommand.Stage> stages, int index, Runnable then, Runnable retry) {
@@ -87,10 +87,13 @@ public final class Operator {
         });
     }
 
-    private void plan(Task task, Runnable retry) {
+    private void plan(Task task, boolean isLastAttempt, Runnable retry) {
         ask(task.contacts(), new ClusterCommand.Plan(), answer -> {
             RingPlan plan = answer.plan();
-            if (plan == null
+            if (isLastAttempt && answer.refusal().contains("can't leave")) {
+                // A leave that was staged before N was raised blocks every plan, and the refusal advises this.
+                cancel();
+            } else if (plan == null
                     || plan.after().members().size() < cluster.scenario().fewestMembers()) {
                 retry.run();
             } else {

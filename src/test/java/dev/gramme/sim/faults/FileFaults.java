@@ -75,7 +75,11 @@ final class FileFaults {
                 case ONE_INCOMPLETE ->
                     dice.pick(others).disk().incompletePartitions().markIncomplete(partition);
             }
-            addBadSector(node, partition, state != Others.WELL);
+            boolean hasWitnesses = state == Others.WELL
+                    && others.stream()
+                            .noneMatch(
+                                    other -> other.disk().incompletePartitions().isIncomplete(partition));
+            addBadSector(node, partition, /* recovers= */ !hasWitnesses);
             // As if the scrub had found it at once. Only the other owners' sectors are latent.
             node.disk().readErrors().scrub(partition);
             cluster.witnesses().sectorWentBad(partition);
