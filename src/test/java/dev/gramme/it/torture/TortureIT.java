@@ -43,6 +43,9 @@ class TortureIT {
     /** Only even seeds purge deletes, because a cluster that has done so refuses most restores. */
     private static final String COLLECT_AFTER = SEED % 2 == 0 ? "90s" : "1d";
 
+    /** Even seeds also have the threads of a larger machine, whose nodes open several connections to each peer. */
+    private static final String LOOPS = SEED % 2 == 0 ? "4" : "0";
+
     private static final int NODES = 5;
     private static final String CLUSTER_KEY = "the cluster key of the campaign";
     private static final List<String> BUCKETS = List.of(Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS);
@@ -95,6 +98,10 @@ class TortureIT {
             keyFile().toString(),
             "--collect-after",
             COLLECT_AFTER,
+            "--loops",
+            LOOPS,
+            "--event-loops",
+            LOOPS,
             "--dynamodb"
         };
         return TestCluster.start(first, directory, id -> advertised(network.placeOf(id)), NODES, flags);
