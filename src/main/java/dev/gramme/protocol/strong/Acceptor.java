@@ -102,6 +102,15 @@ public final class Acceptor {
         return dots.actor();
     }
 
+    boolean canRead(int partition, Key key) {
+        try {
+            stateView.owned(partition, key);
+            return true;
+        } catch (StoreBrokenException reportedByTheStore) {
+            return false;
+        }
+    }
+
     boolean isLost(int partition) {
         return incompletePartitions.isLost(partition);
     }

@@ -160,6 +160,9 @@ public final class LocalProposer implements Proposer {
         if (refusal == null) {
             refusal = refusalIfFull(request, event.cluster().view(), context);
         }
+        if (refusal == null) {
+            refusal = refusalIfUnreadable(request, context.self());
+        }
         if (refusal != null) {
             return refusal;
         }
@@ -283,6 +286,13 @@ public final class LocalProposer implements Proposer {
         }
         return new PutOutcome.Failed(
                 Failure.DATA_LOST, Admission.lost(request.partition(), "its strong keys can't be used"));
+    }
+
+    /** A new round would fail too, but only a command that is refused before its round goes on to another owner. */
+    private PutOutcome.@Nullable Failed refusalIfUnreadable(PutRequest request, NodeId self) {
+        return rounds.containsKey(request.key()) || acceptor.canRead(request.partition(), request.key())
+                ? null
+                : abstention(ReplicaStatus.STORAGE_BROKEN, self);
     }
 
     /** Full owners promise ballots but accept no values, so a round would leave the outcome of a put unknown. */
