@@ -119,11 +119,10 @@ final class PartitionTransfer {
         return sources.isAtFirst();
     }
 
-    /** Ends the transfer if all is copied, and a new owner knows whether the partition is lost. */
+    /** Ends the transfer if all is copied, and this node knows whether the partition is lost. */
     boolean tryToEnd(LossCheck lossCheck, EventContext event) {
         if (step == Step.COPIED && !startsAgainAfterLoss()) {
-            boolean isNewOwner = event.cluster().view().topology().gains(self, partition);
-            if (!isNewOwner || lossCheck.decide(partition, event)) {
+            if (!needsLossCheck(event) || lossCheck.decide(partition, event)) {
                 step = Step.DONE;
                 markReceived(self, partition, loss, transferStore.incompletePartitions(), event);
                 event.out().count(MetricEvent.RANGE_PULLED);
@@ -131,6 +130,15 @@ final class PartitionTransfer {
             }
         }
         return step == Step.DONE;
+    }
+
+    /**
+     * A new owner must ask. So must a damaged one that has copied from all others: after a change that lowers N, no
+     * owner may be left to vouch for its rebuild.
+     */
+    private boolean needsLossCheck(EventContext event) {
+        return event.cluster().view().topology().gains(self, partition)
+                || (transferStore.incompletePartitions().isDamaged(partition) && sources.includesAllRemainingOwners());
     }
 
     boolean canAsk(long nowNanos) {

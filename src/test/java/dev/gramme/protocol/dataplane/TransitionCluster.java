@@ -57,7 +57,14 @@ public final class TransitionCluster {
         List<RingMember> ringMembers = new ArrayList<>();
         members.forEach(
                 id -> ringMembers.add(new RingMember(id, "z" + id.name().substring(1), RingMember.DEFAULT_WEIGHT)));
-        Ring target = Claim.change(settled, ringMembers);
+        return propose(Claim.change(settled, ringMembers), excluded);
+    }
+
+    public Proposal proposeReplicas(int replicas) {
+        return propose(Claim.change(settled, replicas, settled.members().values()));
+    }
+
+    private Proposal propose(Ring target, NodeId... excluded) {
         Proposal next = new Proposal(++proposals, id(1), settled.version(), target, new TreeSet<>(List.of(excluded)));
         proposal = next;
         return next;
