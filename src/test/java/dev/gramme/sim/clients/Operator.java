@@ -40,6 +40,7 @@ public final class Operator {
     private final SimCluster cluster;
     private final Timeline timeline;
     private final Randomness random;
+    private int blockedPlans;
 
     public Operator(SimCluster cluster) {
         this.cluster = cluster;
@@ -70,7 +71,7 @@ public final class Operator {
         Runnable retry = () -> timeline.after(RETRY_NANOS, () -> attempt(task, number + 1));
         List<ClusterCommand.Stage> stages =
                 task.alternatives().get(number % task.alternatives().size());
-        stageFrom(task, stages, 0, () -> plan(task, number == ATTEMPTS - 1, retry), retry);
+        stageFrom(task, stages, 0, () -> plan(task, retry), retry);
     }
 
     private void stageFrom(Task task, List<ClusterCommand.Stage> stages, int index, Runnable then, Runnable retry) {
@@ -87,13 +88,11 @@ public final class Operator {
         });
     }
 
-    private void plan(Task task, boolean isLastAttempt, Runnable retry) {
+    private void plan(Task task, Runnable retry) {
         ask(task.contacts(), new ClusterCommand.Plan(), answer -> {
             RingPlan plan = answer.plan();
-            if (isLastAttempt && answer.refusal().contains("can't leave")) {
-                // A leave that was staged before N was raised blocks every plan, and the refusal advises this.
-                cancel();
-            } else if (plan == null
+            cancelIfBlocked(answer);
+            if (plan == null
                     || plan.after().members().size() < cluster.scenario().fewestMembers()) {
                 retry.run();
             } else {
@@ -101,6 +100,15 @@ public final class Operator {
                 timeline.after(reviewNanos, () -> commit(task, plan.id(), retry));
             }
         });
+    }
+
+    /** A staged leave blocks every plan with an N that is too high for it. The refusal advises to cancel. */
+    private void cancelIfBlocked(ClusterCommandOutcome answer) {
+        blockedPlans = answer.refusal().contains("can't leave") ? blockedPlans + 1 : 0;
+        if (blockedPlans == ATTEMPTS) {
+            blockedPlans = 0;
+            cancel();
+        }
     }
 
     private void commit(Task task, String plan, Runnable retry) {
