@@ -1,7 +1,6 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -122,22 +121,8 @@ public final class FaultInjector {
         });
     }
 
-    /** The founder was the only owner, so its partitions may be lost. An operator then gives their data up. */
-    private void keepAcceptingLosses() {
-        for (SimNode node : cluster.nodes()) {
-            IncompletePartitions partitions = node.disk().incompletePartitions();
-            for (int partition = 0; partition < cluster.partitions(); partition++) {
-                if (partitions.isLost(partition)) {
-                    cluster.disturbed();
-                    partitions.acceptLoss(partition);
-                }
-            }
-        }
-        timeline.after(100 * Timeline.MILLI, this::keepAcceptingLosses);
-    }
-
     private void wipeWhileOthersJoin(SimNode founder, Randomness dice) {
-        keepAcceptingLosses();
+        AcceptedLosses.ofAllPartitions(cluster);
         cluster.history().recordLostVotes();
         ringChanges.growTo(GROWN_NODES, dice);
         ringChanges.whenChanging(() -> timeline.after(
@@ -256,7 +241,11 @@ public final class FaultInjector {
                 cluster.nodes().forEach(n -> stallAndCrash(n, stall, dice.exponential(nanos / 2)));
             }
             case CLEAN_RESTART -> applyFor(nanos, node::stopCleanly, node::start);
-            case WIPE_ONCE -> ifFirstLoss(() -> applyFor(nanos, node::wipeDisk, node::start));
+            case WIPE_ONCE ->
+                ifFirstLoss(() -> {
+                    AcceptedLosses.ofPartitionsWithoutWitness(cluster, node.id());
+                    applyFor(nanos, node::wipeDisk, node::start);
+                });
             case WIPE_REPEATEDLY -> {
                 if (cluster.isFullyReplicated()) {
                     applyFor(nanos, node::wipeDisk, node::start);

@@ -1,0 +1,50 @@
+package dev.gramme.sim.faults;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.engine.Timeline;
+import java.util.stream.IntStream;
+
+/** An operator who runs {@code gramme accept-loss}, but only for partitions that the cluster may report as lost. */
+final class AcceptedLosses {
+    private AcceptedLosses() {}
+
+    /** For the disk of a founder, which is the only owner. */
+    static void ofAllPartitions(SimCluster cluster) {
+        keepAccepting(cluster, IntStream.range(0, cluster.partitions()).toArray());
+    }
+
+    /** For a disk that is wiped while a partition has no other complete copy, as in a cluster's first seconds. */
+    static void ofPartitionsWithoutWitness(SimCluster cluster, NodeId wiped) {
+        Ring ring = cluster.rings().settled();
+        int[] partitions = IntStream.range(0, ring.partitions())
+                .filter(partition -> ring.owns(wiped, partition) && !hasWitness(cluster, wiped, partition))
+                .toArray();
+        if (partitions.length > 0) {
+            keepAccepting(cluster, partitions);
+        }
+    }
+
+    private static boolean hasWitness(SimCluster cluster, NodeId wiped, int partition) {
+        return cluster.rings().settled().owners(partition).stream()
+                .filter(owner -> !owner.equals(wiped))
+                .anyMatch(owner ->
+                        !cluster.node(owner).disk().incompletePartitions().isIncomplete(partition));
+    }
+
+    private static void keepAccepting(SimCluster cluster, int[] partitions) {
+        for (SimNode node : cluster.nodes()) {
+            IncompletePartitions marks = node.disk().incompletePartitions();
+            for (int partition : partitions) {
+                if (marks.isLost(partition)) {
+                    cluster.disturbed();
+                    marks.acceptLoss(partition);
+                }
+            }
+        }
+        cluster.timeline().after(100 * Timeline.MILLI, () -> keepAccepting(cluster, partitions));
+    }
+}
