@@ -99,7 +99,7 @@ class OpenApiTest {
                         ".* (application/octet-stream|multipart/mixed|\\*/\\*) (is|has) .*");
             case SECOND -> Set.of(quorum, values, "patch /v1/kv/\\{bucket}/\\{key} is called renew");
             case THIRD -> Set.of(quorum, values);
-            case FOURTH, FIFTH -> Set.of();
+            case FOURTH, FIFTH, SIXTH -> Set.of();
         };
     }
 

@@ -19,7 +19,8 @@ public enum Release {
     SECOND("4312e567"),
     THIRD("976330dd"),
     FOURTH("70e39fcb"),
-    FIFTH("3c9524ec");
+    FIFTH("3c9524ec"),
+    SIXTH("0.6.0");
 
     /** The settings with which each released program wrote its fixtures. */
     public static final String CLUSTER = "released";

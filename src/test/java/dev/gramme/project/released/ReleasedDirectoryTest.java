@@ -6,9 +6,11 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.partition.StateStore;
 import dev.gramme.storage.scrub.ScrubStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -90,6 +92,31 @@ class ReleasedDirectoryTest {
             storage.openFiles();
             assertThat(storage.fileStatus().oldFiles()).isZero();
             assertThat(storage.fileStatus().runs()).isGreaterThan(Release.PARTITIONS);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "SIXTH")
+    void the_first_page_jumps_over_a_recorded_stretch_of_300_tombstones(Release release) {
+        Key queue = Key.of("queues", "mail");
+        KeyRange records = KeyRange.ofRecords(queue.bucket(), queue.name(), Bytes.EMPTY, null, false);
+        try (NodeStorage storage = Listing.open(release.unpack("closed", directory), "n1")) {
+            StateStore store = (StateStore) storage.store();
+            KeyPage page = store.list(queue.token().partition(Release.PARTITIONS), records, 1, false, NOW);
+
+            assertThat(page.keys()).map(key -> key.name().sort().text()).containsExactly("301");
+            assertThat(store.entriesReadByListings()).isLessThan(150);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "SIXTH")
+    void a_damaged_partition_is_remembered(Release release) {
+        try (NodeStorage storage = Listing.open(release.unpack("damaged", directory), "n1")) {
+            assertThat(Listing.of(storage))
+                    .isEqualTo(release.lines("damaged"))
+                    .anyMatch(line -> line.startsWith("damaged partition"));
+            assertThat(storage.status().damage()).as("found anew").isEmpty();
         }
     }
 

@@ -177,7 +177,8 @@ class ReleasedValuesTest {
                         switch (release) {
                             case THIRD -> 3;
                             case FOURTH -> 4;
-                            default -> 6;
+                            case FIFTH -> 6;
+                            default -> 7;
                         });
     }
 
