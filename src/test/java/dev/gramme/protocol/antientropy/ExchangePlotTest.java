@@ -31,7 +31,7 @@ class ExchangePlotTest {
             assertTrue(number(point, "cx") > number(before, "cx"), svg);
             assertTrue(number(point, "cy") < number(before, "cy"), svg);
         }
-        assertTrue(svg.contains(">some keys<") && svg.contains(">1,000<") && svg.contains(">100 KB<"), svg);
+        assertTrue(svg.contains(">some keys<") && svg.contains(">1K<") && svg.contains(">100 KB<"), svg);
     }
 
     private static double number(Element element, String attribute) {
