@@ -18,7 +18,7 @@ import dev.gramme.protocol.message.Message;
  */
 public final class MessageCodec {
     /** The newest format that this version understands. */
-    public static final int FORMAT = 16;
+    public static final int FORMAT = 17;
 
     /** The newest format of the first release. Every member understands it. */
     public static final int RELEASED_FORMAT = 5;

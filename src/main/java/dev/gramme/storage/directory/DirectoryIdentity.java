@@ -26,10 +26,10 @@ public record DirectoryIdentity(
      * Format 11 has an index in each partition's file, which finds keys by bucket and name. In format 12 a file may be
      * a copy, whose versions count on from the original's, and {@code checkpoint} says which log segments each file
      * needs. Format 13 has states whose contexts name long ranges of versions, and {@code checkpoint} names the valid
-     * version of each file, and where it lies. Formats 14 and 15 may hold whatever messages of the same format carry.
+     * version of each file, and where it lies. Formats from 14 on may hold whatever messages of the same format carry.
      * Format 15 stores partitions as sorted runs.
      */
-    public static final int FORMAT = 16;
+    public static final int FORMAT = 17;
 
     /** The format of the first release. No directory in use has an older one. */
     static final int FIRST_RELEASED = 8;
