@@ -5,7 +5,6 @@ import static dev.gramme.sim.Scenario.of;
 
 import dev.gramme.sim.faults.Fault;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Scenarios that have tests of their own. They stay outside {@link Scenario#NAMED}, so that they do not change what a
@@ -30,16 +29,10 @@ final class FeatureScenarios {
                     .withFaultSeconds(25),
             of("the wiped founder founds its cluster again", Fault.SECOND_FOUNDING, Fault.DUPLICATE)
                     .withNodes(1, 1),
-            new Scenario(
-                    "listings beside random faults",
-                    new Scenario.Range(3, 6),
-                    3,
-                    Set.of(),
-                    true,
-                    0,
-                    12,
-                    false,
-                    List.of(Workload.LISTED)),
+            of("listings beside random faults")
+                    .withNodes(3, 6)
+                    .withRandomFaults()
+                    .with(Workload.LISTED),
             of("requests without contexts beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
                     .with(Workload.WITHOUT_CONTEXTS),
             of("requests without contexts beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)

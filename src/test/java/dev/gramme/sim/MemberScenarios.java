@@ -52,9 +52,14 @@ public final class MemberScenarios {
                     .withReplicas(2)
                     .withNodes(4, 5)
                     .withFaultSeconds(35),
-            Scenario.of("a rolling upgrade", Fault.ROLLING_UPGRADE, Fault.ISOLATE_ONE, Fault.CRASH),
+            Scenario.of("a rolling upgrade", Fault.ROLLING_UPGRADE, Fault.ISOLATE_ONE, Fault.CRASH)
+                    .with(Feature.DOCUMENTS, Feature.STRONG_KEYS),
             Scenario.changing(
-                    "nodes join and leave during a rolling upgrade", Fault.ROLLING_UPGRADE, Fault.JOIN, Fault.LEAVE));
+                            "nodes join and leave during a rolling upgrade",
+                            Fault.ROLLING_UPGRADE,
+                            Fault.JOIN,
+                            Fault.LEAVE)
+                    .with(Feature.DOCUMENTS, Feature.STRONG_KEYS));
 
     /** Procedures of operators that take copies away, and sites that have a single one. */
     static final List<Scenario> FEWER_COPIES = List.of(

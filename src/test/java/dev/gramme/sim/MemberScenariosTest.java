@@ -44,11 +44,7 @@ class MemberScenariosTest {
         List<Simulation.Verdict> verdicts = LongStream.range(FIRST, FIRST + SITE_SEEDS)
                 .boxed()
                 .flatMap(seed -> MemberScenarios.SITES.stream()
-                        .map(scenario -> Map.entry(
-                                seed,
-                                seed % 2 == 0
-                                        ? Scenario.named(scenario.name() + ", with all kinds of client and an index")
-                                        : scenario)))
+                        .map(scenario -> Map.entry(seed, seed % 2 == 0 ? scenario.plusAllClients() : scenario)))
                 .toList()
                 .parallelStream()
                 .map(run -> Simulation.run(run.getKey(), run.getValue(), Tampering.NONE, null))

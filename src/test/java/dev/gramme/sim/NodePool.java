@@ -81,7 +81,7 @@ public final class NodePool {
     }
 
     public boolean isZoned() {
-        return zoned || cluster.scenario().faults().contains(Fault.CHANGE_ZONE);
+        return zoned || cluster.scenario().has(Fault.CHANGE_ZONE);
     }
 
     /** Returns the configured addresses of the other founders; empty for a node that was added later. */

@@ -141,7 +141,7 @@ public final class NodeProcess {
         BackgroundAdmission withClients = bootId % 2 == 0 ? new BusySpells(controller, bootId) : controller;
         BackgroundAdmission background =
                 tampering.background(node.id(), cluster.admittedWork().watch(node.id(), withClients));
-        this.slowReads = cluster.scenario().hasSlowReads() ? new SlowReads(node, this, bootId) : null;
+        this.slowReads = cluster.scenario().has(Feature.SLOW_READS) ? new SlowReads(node, this, bootId) : null;
         this.losses = new RecordingIncompletePartitions(node);
         IncompletePartitions incompletePartitions = tampering.incompletePartitions(node.id(), losses);
         this.effectRunner = new EffectRunner(this, node, requests, incompletePartitions, view);
@@ -283,7 +283,7 @@ public final class NodeProcess {
 
     private DataEvent.Put putEvent(PutCommand command, Consumer<PutOutcome> answer) {
         // For older owners, each attempt at the write of an item puts what it has computed from its own read.
-        if ((!cluster.scenario().hasItems() || !Bucket.isStrong(command.key()))
+        if ((!cluster.scenario().has(Feature.ITEMS) || !Bucket.isStrong(command.key()))
                 && !(command.action() instanceof Action.Repeatable)) {
             cluster.idempotencyKeys().sent(command);
         }

@@ -15,7 +15,6 @@ import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;
-import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.membership.Timings;
 import dev.gramme.protocol.message.KeyDigest;
@@ -89,6 +88,7 @@ public final class SimCluster {
     private final Trace trace;
     private final SimNetwork network;
     private final History history;
+    private final Limits limits;
     private final NodePool pool;
     private final int loops;
     private final HintLimits hintLimits;
@@ -129,6 +129,7 @@ public final class SimCluster {
         this.random = new Randomness(seed);
         this.trace = trace;
         this.network = new SimNetwork(timeline, trace, random.fork("network"));
+        this.limits = new Limits(scenario, random.fork("limits"));
         this.history = new History(scenario.replicas(), scenario.maxUnforcedNanos());
         Randomness shape = random.fork("shape");
         this.pool = new NodePool(this, shape);
@@ -156,7 +157,7 @@ public final class SimCluster {
                         || workload.equals(Workload.HISTORY)
                         || workload.equals(Workload.BANK)
                         || random.fork("collecting").chance(0.4));
-        this.bulkDeleter = scenario.hasBackgroundDeletes() ? new BulkDeleter(this) : null;
+        this.bulkDeleter = scenario.has(Feature.BACKGROUND_DELETES) ? new BulkDeleter(this) : null;
     }
 
     /**
@@ -248,7 +249,7 @@ public final class SimCluster {
     /** Returns a cluster like {@link #forCosts}, with this many nodes. */
     public static SimCluster forLatencies(Randomness dice, int nodes, boolean hasSlowReads, Tampering tampering) {
         Scenario cached = Scenario.of(LATENCIES).withNodes(nodes, nodes);
-        Scenario scenario = hasSlowReads ? cached.withSlowReads() : cached;
+        Scenario scenario = hasSlowReads ? cached.with(Feature.SLOW_READS) : cached;
         Trace trace = new Trace(Boolean.getBoolean("sick.trace") ? System.out::println : null);
         return LongStream.generate(dice::next)
                 .mapToObj(seed -> new SimCluster(scenario, seed, tampering, trace))
@@ -278,6 +279,10 @@ public final class SimCluster {
 
     public Scenario scenario() {
         return scenario;
+    }
+
+    public Limits limits() {
+        return limits;
     }
 
     public Workload workload() {
@@ -347,7 +352,7 @@ public final class SimCluster {
 
     /** Returns a numbered key of the clients. If the scenario has records, two of three lie beneath one of two keys. */
     public Key key(String bucket, String stem, int number) {
-        return scenario.hasRecords() && number % 3 != 0
+        return scenario.has(Feature.RECORDS) && number % 3 != 0
                 ? record(bucket, stem + (1 + number % 2), String.valueOf(number))
                 : Key.of(bucket, stem + number);
     }
@@ -427,7 +432,7 @@ public final class SimCluster {
         PurgeLimits purges = purging ? new PurgeLimits(PURGE_AFTER_MILLIS, 300, 10) : PurgeLimits.DEFAULT;
         DataPlaneSettings settings = DataPlaneSettings.of(
                 self, loops, new ExchangeLimits(4, EXCHANGE_MILLIS), hintLimits, purges, ByteBudget.BASE_HEAP_BYTES);
-        return scenario.tightLimits() ? PlaneSettings.withRequests(settings, 2, 3) : settings;
+        return limits.appliedTo(settings);
     }
 
     ControlPlane controlPlane(SimNode node, long bootId) {

@@ -47,6 +47,7 @@ import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.PurgedStates;
 import dev.gramme.sim.history.Read;
+import dev.gramme.sim.history.Tally;
 import dev.gramme.sim.history.Write;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
@@ -94,7 +95,8 @@ public final class Simulation {
             int acknowledgedWrites,
             int guaranteedRequests,
             Map<MetricEvent, Long> metricEvents,
-            Map<RareCase, Long> rareCases) {
+            Map<RareCase, Long> rareCases,
+            Tally tally) {
         /** Describes the findings and how to reproduce them, for a failed test. */
         public String report() {
             return "seed " + seed + " (" + scenario + ", faults " + faults + "):\n  " + String.join("\n  ", findings)
@@ -155,7 +157,7 @@ public final class Simulation {
         if (cluster.workload().equals(Workload.LISTED)) {
             lister.begin();
             batcher.begin();
-        } else if (cluster.scenario().hasRecords()) {
+        } else if (cluster.scenario().has(Feature.RECORDS)) {
             lister.begin();
             recordBatcher.begin();
         }
@@ -249,10 +251,10 @@ public final class Simulation {
 
     private void setUpBuckets() {
         setUpBucket(Bucket.LAST_WRITE_WINS, ConflictPolicy.LAST_WRITE_WINS);
-        if (cluster.scenario().hasDocuments()) {
+        if (cluster.scenario().has(Feature.DOCUMENTS)) {
             setUpLater(Bucket.DOCUMENTS, ConflictPolicy.MERGE);
         }
-        if (cluster.scenario().hasStrongKeys()) {
+        if (cluster.scenario().has(Feature.STRONG_KEYS)) {
             setUpLater(Bucket.STRONG, ConflictPolicy.STRONG);
         }
     }
@@ -335,7 +337,8 @@ public final class Simulation {
                 (int) acknowledgedWrites,
                 (int) guaranteedRequests,
                 cluster.metricEvents(),
-                cluster.rareCases());
+                cluster.rareCases(),
+                cluster.history().tally());
     }
 
     private static String stack(RuntimeException e) {

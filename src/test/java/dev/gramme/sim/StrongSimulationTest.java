@@ -36,7 +36,7 @@ class StrongSimulationTest {
                 "items during long pauses",
                 "items while nodes join and leave",
                 "items during an upgrade",
-                "removed members return, with background deletes, documents and strong keys",
+                "removed members return + BACKGROUND_DELETES + DOCUMENTS + STRONG_KEYS",
             })
     void each_key_behaves_like_a_single_copy(String scenario) {
         List<String> reports = LongStream.range(FIRST, FIRST + SEEDS)

@@ -9,6 +9,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.SortedMap;
@@ -21,13 +22,13 @@ import java.util.SortedMap;
  * @param buckets the properties of the buckets that differ from the defaults
  * @param purgeFences of the loop's partitions; not a snapshot, but always up to date
  */
-public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purgeFences) {
+public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purgeFences, RetryWindow retryWindow) {
     public ClusterState withView(ClusterView next) {
-        return new ClusterState(next, buckets, purgeFences);
+        return new ClusterState(next, buckets, purgeFences, retryWindow);
     }
 
     public ClusterState withBuckets(SortedMap<String, BucketProperties> next) {
-        return new ClusterState(view, Catalogue.of(next), purgeFences);
+        return new ClusterState(view, Catalogue.of(next), purgeFences, retryWindow);
     }
 
     public int partitionOf(Key key) {

@@ -98,7 +98,7 @@ public final class DataPlane {
                 nextTick.watching(control),
                 this::clusterState,
                 this::effects);
-        this.clusterState = new ClusterState(view, Catalogue.EMPTY, parts.fences);
+        this.clusterState = new ClusterState(view, Catalogue.EMPTY, parts.fences, settings.retryWindow());
     }
 
     private ClusterState clusterState() {

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.dataplane;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
 import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
@@ -36,7 +37,8 @@ public record DataPlaneSettings(
         ExchangeLimits exchanges,
         HintLimits hints,
         PurgeLimits purges,
-        long heapBytes) {
+        long heapBytes,
+        RetryWindow retryWindow) {
     public static final int DEFAULT_PULLS_AT_ONCE = 4;
     public static final int DEFAULT_PULL_PAGE_BYTES = 512 << 10;
 
@@ -71,6 +73,7 @@ public record DataPlaneSettings(
                 exchanges,
                 hints,
                 purges,
-                heapBytes);
+                heapBytes,
+                RetryWindow.DEFAULT);
     }
 }

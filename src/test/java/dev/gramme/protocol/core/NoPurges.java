@@ -3,12 +3,13 @@ package dev.gramme.protocol.core;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.RetryWindow;
 
 /** The fences of a cluster that never purges tombstones. */
 public final class NoPurges implements PurgeFences {
     /** Returns the state of such a cluster, in which no bucket has properties of its own. */
     public static ClusterState cluster(ClusterView view) {
-        return new ClusterState(view, Catalogue.EMPTY, new NoPurges());
+        return new ClusterState(view, Catalogue.EMPTY, new NoPurges(), RetryWindow.DEFAULT);
     }
 
     @Override

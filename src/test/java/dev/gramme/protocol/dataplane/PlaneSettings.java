@@ -2,6 +2,7 @@ package dev.gramme.protocol.dataplane;
 
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
 import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
@@ -35,7 +36,8 @@ public final class PlaneSettings {
                 s.exchanges(),
                 s.hints(),
                 s.purges(),
-                s.heapBytes());
+                s.heapBytes(),
+                s.retryWindow());
     }
 
     public static DataPlaneSettings withRequests(DataPlaneSettings s, int perLoop, int inFlightPerPeer) {
@@ -52,7 +54,8 @@ public final class PlaneSettings {
                 s.exchanges(),
                 s.hints(),
                 s.purges(),
-                s.heapBytes());
+                s.heapBytes(),
+                s.retryWindow());
     }
 
     public static DataPlaneSettings withPulls(DataPlaneSettings s, int atOnce, int pageBytes) {
@@ -69,7 +72,8 @@ public final class PlaneSettings {
                 s.exchanges(),
                 s.hints(),
                 s.purges(),
-                s.heapBytes());
+                s.heapBytes(),
+                s.retryWindow());
     }
 
     public static DataPlaneSettings withExchanges(DataPlaneSettings s, ExchangeLimits bounds) {
@@ -86,7 +90,8 @@ public final class PlaneSettings {
                 bounds,
                 s.hints(),
                 s.purges(),
-                s.heapBytes());
+                s.heapBytes(),
+                s.retryWindow());
     }
 
     public static DataPlaneSettings withHints(DataPlaneSettings s, HintLimits bounds) {
@@ -103,7 +108,8 @@ public final class PlaneSettings {
                 s.exchanges(),
                 bounds,
                 s.purges(),
-                s.heapBytes());
+                s.heapBytes(),
+                s.retryWindow());
     }
 
     public static DataPlaneSettings withPurges(DataPlaneSettings s, PurgeLimits bounds) {
@@ -120,6 +126,25 @@ public final class PlaneSettings {
                 s.exchanges(),
                 s.hints(),
                 bounds,
-                s.heapBytes());
+                s.heapBytes(),
+                s.retryWindow());
+    }
+
+    public static DataPlaneSettings withRetryWindow(DataPlaneSettings s, RetryWindow window) {
+        return new DataPlaneSettings(
+                s.self(),
+                s.loops(),
+                s.maxRequestsPerLoop(),
+                s.maxInFlightPerPeer(),
+                s.hedgeCapMillis(),
+                s.replicaTimeoutMillis(),
+                s.hintBatch(),
+                s.pullsAtOnce(),
+                s.pullPageBytes(),
+                s.exchanges(),
+                s.hints(),
+                s.purges(),
+                s.heapBytes(),
+                window);
     }
 }

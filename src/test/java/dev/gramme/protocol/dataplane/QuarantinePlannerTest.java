@@ -11,6 +11,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
@@ -243,7 +244,7 @@ class QuarantinePlannerTest {
         mint(key(1), null);
         VersionSet state = disk.owned.get(key(1));
         replica = bootId();
-        ClusterState clusterState = new ClusterState(cluster.view(), Catalogue.EMPTY, promised());
+        ClusterState clusterState = new ClusterState(cluster.view(), Catalogue.EMPTY, promised(), RetryWindow.DEFAULT);
         List<Key> kept = new ArrayList<>();
         for (int later = 0; later < 3; later++) {
             PurgeFence fence = PurgeFence.of(PROMISED.value() + later);

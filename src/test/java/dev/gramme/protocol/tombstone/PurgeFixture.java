@@ -14,6 +14,7 @@ import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -122,7 +123,8 @@ final class PurgeFixture {
             ClusterState clusterState = new ClusterState(
                     Views.of(topology, liveness, nonMembers, new TreeMap<>(), new TreeMap<>()),
                     Catalogue.EMPTY,
-                    fences);
+                    fences,
+                    RetryWindow.DEFAULT);
             return new EventContext(clusterState, new Now(nanos, nanos / 1_000_000), store);
         }
 

@@ -57,7 +57,7 @@ public final class MissedBuckets {
 
     /** Runs the cluster through the fault, if the scenario has it. */
     public static Optional<MissedBucketsKeepPromises> run(SimCluster cluster) {
-        if (!cluster.scenario().faults().contains(Fault.MISS_NEW_BUCKETS)) {
+        if (!cluster.scenario().has(Fault.MISS_NEW_BUCKETS)) {
             return Optional.empty();
         }
         MissedBuckets fault = new MissedBuckets(cluster);

@@ -36,7 +36,7 @@ final class ShardReader {
         this.shard = shard;
         this.checker = checker;
         this.random = cluster.random().fork("reader of " + shard.bucket() + shard.number());
-        if (cluster.scenario().faults().contains(Fault.LOSE_STREAM_HEAD)) {
+        if (cluster.scenario().has(Fault.LOSE_STREAM_HEAD)) {
             // A reader that asks for the start only after the loss rightly begins behind it.
             position = Position.first(shard);
         }

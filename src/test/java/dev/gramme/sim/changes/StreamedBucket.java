@@ -22,6 +22,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Stub;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.message.Shard;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
@@ -71,7 +72,7 @@ public final class StreamedBucket {
             }
         } else if (cluster.workload().equals(Workload.HISTORY)) {
             buckets.add(new StreamedBucket(cluster, ConflictPolicy.STRONG, true));
-        } else if (cluster.scenario().mayHaveStreams() && dice.chance(0.4)) {
+        } else if (cluster.scenario().has(Feature.STREAMS)) {
             boolean isHistory = dice.chance(0.5);
             buckets.add(new StreamedBucket(cluster, isHistory ? ConflictPolicy.STRONG : policy, isHistory));
         }
@@ -107,10 +108,10 @@ public final class StreamedBucket {
             readers.add(new ShardReader(cluster, new Shard(name, id, number), checker));
             readers.getLast().resume();
         }
-        if (cluster.scenario().faults().contains(Fault.LOSE_STREAM_HEAD)) {
+        if (cluster.scenario().has(Fault.LOSE_STREAM_HEAD)) {
             readers.forEach(reader -> new LostHead(cluster, reader, checker, random).begin());
         }
-        if (cluster.scenario().faults().contains(Fault.END_STREAM)) {
+        if (cluster.scenario().has(Fault.END_STREAM)) {
             cluster.timeline().after(random.between(2_000, 8_000) * Timeline.MILLI, this::endStream);
         }
         write();
@@ -148,7 +149,7 @@ public final class StreamedBucket {
     }
 
     private void write() {
-        boolean isOwnWorkload = !cluster.scenario().mayHaveStreams();
+        boolean isOwnWorkload = !cluster.scenario().has(Feature.STREAMS);
         cluster.timeline().after(random.exponential(Timeline.SECOND / (isOwnWorkload ? 12 : 4)), () -> {
             if (!finished && !cluster.serving().isEmpty()) {
                 Key key = cluster.key(name, "k", random.below(random.chance(0.5) ? COLD_KEYS : HOT_KEYS));

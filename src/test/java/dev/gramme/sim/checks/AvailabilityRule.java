@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -36,7 +37,7 @@ public record AvailabilityRule(SimCluster cluster) {
      */
     public boolean mustSucceed(NodeId asked, Key key, int quorum, boolean strict, boolean writing, long invokedNanos) {
         if (cluster.undisturbedSinceNanos() + DETECTION_NANOS + farNanos() > invokedNanos
-                || cluster.scenario().tightLimits()
+                || cluster.scenario().has(Feature.TINY_QUEUES)
                 || cluster.nodes().stream().anyMatch(n -> n.disk().isSlow())
                 || !isNetworkReliable()) {
             return false;
@@ -81,8 +82,8 @@ public record AvailabilityRule(SimCluster cluster) {
 
     boolean isNetworkReliable() {
         return cluster.network().conditions().isReliable()
-                && !cluster.scenario().faults().contains(Fault.LAGGING_SITES)
-                && !cluster.scenario().faults().contains(Fault.LOSE_VERSIONS);
+                && !cluster.scenario().has(Fault.LAGGING_SITES)
+                && !cluster.scenario().has(Fault.LOSE_VERSIONS);
     }
 
     /**

@@ -36,7 +36,7 @@ public final class SitesWaitForNoOther extends LiveChecker {
         long invoked = cluster.timeline().nowNanos();
         boolean isOfSite = options.quorum() == Quorum.LOCAL || (!options.strict() && options.r() + options.w() == 0);
         // A member that gets another zone stays where it is.
-        boolean areZonesTrue = !cluster.scenario().faults().contains(Fault.CHANGE_ZONE);
+        boolean areZonesTrue = !cluster.scenario().has(Fault.CHANGE_ZONE);
         if (!cluster.sites().areApart() || !areZonesTrue || !isOfSite || !isSiteAble(asked, key, invoked)) {
             return hasSucceeded -> {};
         }

@@ -16,6 +16,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.transaction.Transaction;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -77,7 +78,7 @@ public final class BankClient {
     }
 
     public void begin() {
-        IntStream.range(0, isMain ? 5 : cluster.scenario().hasTransactions() ? 2 : 0)
+        IntStream.range(0, isMain ? 5 : cluster.scenario().has(Feature.TRANSACTIONS) ? 2 : 0)
                 .forEach(client -> next());
     }
 
@@ -318,10 +319,10 @@ public final class BankClient {
 
     /** Reads all keys once the cluster has converged, and returns what is wrong with the history. */
     public List<String> auditAndCheck() {
-        if (cluster.scenario().hasTransactions() && cluster.hasStrongBucket()) {
+        if (cluster.scenario().has(Feature.TRANSACTIONS) && cluster.hasStrongBucket()) {
             readAtLast(accounts);
             // Short queues take only a few commands at once.
-            int atOnce = cluster.scenario().tightLimits() ? 1 : Transaction.MAX_OPERATIONS;
+            int atOnce = cluster.scenario().has(Feature.TINY_QUEUES) ? 1 : Transaction.MAX_OPERATIONS;
             for (int from = 0; from < receipts.size(); from += atOnce) {
                 readAtLast(receipts.subList(from, Math.min(receipts.size(), from + atOnce)));
             }
@@ -343,7 +344,7 @@ public final class BankClient {
         }
         // On slow links that the nodes were not told about, the sweep may abort every attempt
         // (docs/develop/transactions.md).
-        if (!answers.contains(true) && !cluster.scenario().faults().contains(Fault.HIGH_LATENCY)) {
+        if (!answers.contains(true) && !cluster.scenario().has(Fault.HIGH_LATENCY)) {
             history.report("without faults, no transaction could read " + keys);
         }
     }

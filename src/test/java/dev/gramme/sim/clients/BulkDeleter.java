@@ -8,6 +8,7 @@ import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.protocol.deletion.DeletionSettings;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
@@ -72,7 +73,7 @@ public final class BulkDeleter {
                         random.pick(hasOwnWorkload ? List.of("", "cold", "cold1", "hot") : List.of("cold1", "cold2")));
                 int replicas = cluster.scenario().replicas();
                 int r = replicas - cluster.bucketQuorum() + 1;
-                KeyRange range = cluster.scenario().hasRecords() && random.chance(0.5)
+                KeyRange range = cluster.scenario().has(Feature.RECORDS) && random.chance(0.5)
                         ? Lister.someRecords(bucket, random, false)
                         : Lister.keys(bucket, prefix, cluster);
                 BulkDeletion bulk = new BulkDeletion("d" + begun, range, r, timeline.nowNanos());

@@ -14,6 +14,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
@@ -92,7 +93,7 @@ public final class DocumentClient {
     public static List<DocumentClient> of(SimCluster cluster) {
         boolean isMain = cluster.workload().equals(Workload.DOCUMENTS)
                 || cluster.workload().equals(Workload.LISTS);
-        int clients = isMain ? 5 : cluster.scenario().hasDocuments() ? 2 : 0;
+        int clients = isMain ? 5 : cluster.scenario().has(Feature.DOCUMENTS) ? 2 : 0;
         return IntStream.rangeClosed(1, clients)
                 .mapToObj(number -> new DocumentClient(cluster, number, isMain ? 4 : 2))
                 .toList();

@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -71,7 +72,9 @@ public final class FinalReads {
 
     /** Reads that wait for the disk would otherwise fill short queues, which then rightly refuse the next ones. */
     private long pauseNanos() {
-        return cluster.scenario().tightLimits() && cluster.scenario().hasSlowReads() ? 25 * PAUSE_NANOS : PAUSE_NANOS;
+        return cluster.scenario().has(Feature.TINY_QUEUES) && cluster.scenario().has(Feature.SLOW_READS)
+                ? 25 * PAUSE_NANOS
+                : PAUSE_NANOS;
     }
 
     /** Reads each document at all nodes. */

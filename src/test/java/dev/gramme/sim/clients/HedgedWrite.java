@@ -5,6 +5,7 @@ import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.version.Now;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Randomness;
@@ -51,7 +52,7 @@ final class HedgedWrite {
     static boolean isUsedIn(SimCluster cluster) {
         return cluster.random().fork("hedging").chance(0.4)
                 && !cluster.history().hasMixedPrograms()
-                && !cluster.scenario().tightLimits();
+                && !cluster.scenario().has(Feature.TINY_QUEUES);
     }
 
     /** Dates a write by the latest confirmed clock. Without one, its copies are refused as late. */

@@ -19,6 +19,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Stub;
 import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -72,7 +73,7 @@ public final class IndexedBucket {
     public static List<IndexedBucket> of(SimCluster cluster) {
         List<ConflictPolicy> policies = List.of(ConflictPolicy.values());
         if (!List.of(Workload.INDEXED, Workload.INDEXED_ARRAYS).contains(cluster.workload())) {
-            policies = cluster.scenario().hasIndexes()
+            policies = cluster.scenario().has(Feature.INDEXES)
                     ? List.of(cluster.random().fork("indexed policy").pick(policies))
                     : List.of();
         }

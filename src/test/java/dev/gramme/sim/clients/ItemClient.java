@@ -12,6 +12,7 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
@@ -71,7 +72,7 @@ public final class ItemClient {
 
     /** Returns the clients of a simulation. */
     public static List<ItemClient> of(SimCluster cluster) {
-        return IntStream.rangeClosed(1, cluster.scenario().hasItems() ? CLIENTS : 0)
+        return IntStream.rangeClosed(1, cluster.scenario().has(Feature.ITEMS) ? CLIENTS : 0)
                 .mapToObj(number -> new ItemClient(cluster, "i" + number))
                 .toList();
     }

@@ -8,6 +8,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
@@ -53,7 +54,7 @@ public final class Lister {
                 Bytes prefix = random.chance(0.2) ? Bytes.utf8("cold1") : Bytes.EMPTY;
                 int r = 1 + random.below(cluster.scenario().replicas());
                 Listing listing = new Listing(++listings, false, random.chance(0.8), r, 1 + random.below(6));
-                KeyRange range = cluster.scenario().hasRecords() && (!listsBuckets() || random.chance(0.8))
+                KeyRange range = cluster.scenario().has(Feature.RECORDS) && (!listsBuckets() || random.chance(0.8))
                         ? someRecords(bucket, random, true)
                         : keys(bucket, prefix, cluster);
                 list(listing, range.firstPartition(cluster.partitions()), range, 1);
@@ -69,7 +70,7 @@ public final class Lister {
     /** Returns the keys with this prefix, and their records. */
     static KeyRange keys(String bucket, Bytes prefix, SimCluster cluster) {
         return new KeyRange(
-                bucket, prefix, FullName.FIRST, null, cluster.scenario().hasRecords(), false);
+                bucket, prefix, FullName.FIRST, null, cluster.scenario().has(Feature.RECORDS), false);
     }
 
     /** Returns a range of the records that {@link SimCluster#key} names. */

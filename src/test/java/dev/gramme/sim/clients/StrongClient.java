@@ -23,6 +23,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.strong.StrongKeyMachine;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
@@ -92,7 +93,7 @@ public final class StrongClient {
         this.pages = cluster.random().fork(name + " pages");
         this.thinkNanos = thinkNanos;
         this.patienceMillis = random.chance(0.5) ? 700 : LONG_TIMEOUT_MILLIS;
-        this.hasLongPauses = cluster.scenario().faults().contains(Fault.LONG_PAUSE);
+        this.hasLongPauses = cluster.scenario().has(Fault.LONG_PAUSE);
         this.options = RequestOptions.DEFAULT.withTimeoutMillis(
                 hasLongPauses ? RequestOptions.MAX_TIMEOUT_MILLIS : patienceMillis);
     }
@@ -100,7 +101,7 @@ public final class StrongClient {
     /** Returns the clients of a simulation. */
     public static List<StrongClient> of(SimCluster cluster) {
         boolean isMain = cluster.workload().equals(Workload.STRONG);
-        int clients = isMain ? 6 : cluster.scenario().hasStrongKeys() ? 3 : 0;
+        int clients = isMain ? 6 : cluster.scenario().has(Feature.STRONG_KEYS) ? 3 : 0;
         return IntStream.rangeClosed(1, clients)
                 .mapToObj(number -> new StrongClient(cluster, "s" + number, (isMain ? 40 : 150) * Timeline.MILLI))
                 .toList();
@@ -113,7 +114,7 @@ public final class StrongClient {
         for (Key key : List.copyOf(cluster.history().strongOperations().keySet())) {
             reader.serving().forEach(process -> reader.read(process, key));
             // Otherwise short queues refuse these reads, and those that follow. Proposers may outbid each other first.
-            long pauseMillis = cluster.scenario().tightLimits() ? 500 : 10;
+            long pauseMillis = cluster.scenario().has(Feature.TINY_QUEUES) ? 500 : 10;
             cluster.timeline().runUntil(cluster.timeline().nowNanos() + pauseMillis * Timeline.MILLI);
         }
     }

@@ -31,7 +31,7 @@ public final class ReplicaChanges {
         this.ringChanges = ringChanges;
         this.operator = new Operator(cluster);
         this.dice = cluster.random().fork("changes of N");
-        this.step = cluster.scenario().faults().contains(Fault.CHANGE_REPLICAS) ? 0 : STEPS.size();
+        this.step = cluster.scenario().has(Fault.CHANGE_REPLICAS) ? 0 : STEPS.size();
     }
 
     /** Runs the cluster up to the step at which the other faults begin. */

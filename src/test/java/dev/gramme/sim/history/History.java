@@ -40,6 +40,7 @@ public final class History {
 
     private final int replicas;
     private final long maxUnforcedNanos;
+    private final Tally tally = new Tally();
     private final Datings datings = new Datings();
     private final VersionLedger ledger = new VersionLedger();
     private final PurgedStates purgedStates = new PurgedStates();
@@ -85,6 +86,10 @@ public final class History {
 
     public boolean hasMixedPrograms() {
         return mixedPrograms;
+    }
+
+    public Tally tally() {
+        return tally;
     }
 
     public int replicas() {

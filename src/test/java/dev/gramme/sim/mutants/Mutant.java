@@ -380,7 +380,7 @@ enum Mutant {
     COPIES_NO_PROMISES(
             "N changes under strong keys", RingChangesFollowRules.class, PlacementMutants.CopiesNoPromises::new),
     COUNTS_BEFORE_ROLLBACK_CHECK(
-            "a snapshot restored twice, with background deletes, documents and strong keys",
+            "a snapshot restored twice + BACKGROUND_DELETES + DOCUMENTS + STRONG_KEYS",
             RollbacksAreNoticed.class,
             RollbackMutants.CountsBeforeCheck::new),
     SKIPS_REBUILD_AFTER_ROLLBACK(
@@ -422,15 +422,15 @@ enum Mutant {
             SitesWaitForNoOther.class,
             () -> new SiteMutants.SeesSites(sites -> sites.confirmed(false))),
     INSTALLS_COPIES_ON_TOP(
-            "slow reads: one replica while nodes join and leave",
+            "one replica while nodes join and leave + SLOW_READS",
             WritesStayReadable.class,
             BulkMutants.InstallsOnTop::new),
     SKIPS_COMPARISON_AFTER_COPY(
-            "slow reads: one replica while nodes join and leave",
+            "one replica while nodes join and leave + SLOW_READS",
             WritesStayReadable.class,
             BulkMutants.SkipsComparison::new),
     CACHES_OVERTAKEN_READS(
-            "slow reads: strong keys while nodes join and leave",
+            "strong keys while nodes join and leave + SLOW_READS",
             CachedStatesAreCurrent.class,
             DiskMutants.CachesOvertakenReads::new),
     DELIVERS_HINTS_WITHOUT_ADMISSION(

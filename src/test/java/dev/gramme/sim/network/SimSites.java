@@ -84,7 +84,7 @@ public final class SimSites {
     /** Returns the site that a running node has in its own rings; null while that is changing. */
     public @Nullable String siteInRing(NodeId node) {
         NodeProcess process = cluster.node(node).process();
-        if (process == null || !cluster.scenario().faults().contains(Fault.CHANGE_ZONE)) {
+        if (process == null || !cluster.scenario().has(Fault.CHANGE_ZONE)) {
             return zoneOf(node);
         }
         Topology topology = process.topology();

@@ -31,7 +31,6 @@ class PodSimulationTest {
     }
 
     private static Simulation.Verdict run(long seed, Scenario scenario) {
-        String clients = seed % 2 == 0 ? ", with all kinds of client and an index" : "";
-        return Simulation.run(seed, Scenario.named(scenario.name() + clients), Tampering.NONE, null);
+        return Simulation.run(seed, seed % 2 == 0 ? scenario.plusAllClients() : scenario, Tampering.NONE, null);
     }
 }

@@ -89,14 +89,14 @@ public final class SimStatefulSet {
     }
 
     public int wantedReplicas() {
-        return cluster.scenario().faults().contains(Fault.INTERRUPT_SCALING)
+        return cluster.scenario().has(Fault.INTERRUPT_SCALING)
                 ? cluster.scenario().replicas()
                 : 0;
     }
 
     /** Runs the cluster through {@link Fault#INTERRUPT_SCALING}, if the scenario has it. */
     public void runInterruptions() {
-        if (cluster.scenario().faults().contains(Fault.INTERRUPT_SCALING)) {
+        if (cluster.scenario().has(Fault.INTERRUPT_SCALING)) {
             new InterruptedScaling(cluster, this, checker).run();
         }
     }
@@ -128,7 +128,7 @@ public final class SimStatefulSet {
             node.note("receives SIGTERM");
             ShutdownThread shutdown = new ShutdownThread(node, checker, () -> stopSoon(node));
             shutdowns.put(node.id(), shutdown);
-            if (!isHealed && cluster.scenario().faults().contains(Fault.STALL_PODS)) {
+            if (!isHealed && cluster.scenario().has(Fault.STALL_PODS)) {
                 shutdown.beginStalled(dice.between(1_000, 8_000) * Timeline.MILLI, dice.chance(0.3));
             } else {
                 shutdown.begin();

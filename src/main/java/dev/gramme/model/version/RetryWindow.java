@@ -1,0 +1,32 @@
+package dev.gramme.model.version;
+
+/**
+ * How long a key remembers its writes, so that a retry or a late copy has no second effect. Nodes always run with
+ * {@link #DEFAULT}; the simulator shrinks the limits, equally on all nodes, so that keys forget within a run.
+ *
+ * @param strongMillis a strong key remembers every request for this long
+ * @param freshMillis a node sends a strong write to further proposers for this long
+ * @param skewMillis the largest difference between the times of two members
+ * @param strongRequests a strong key remembers this many requests for a day
+ * @param replacedWrites a key with siblings or last-write-wins remembers this many replaced writes for a day
+ * @param documentChanges a document remembers at most this many changes
+ */
+public record RetryWindow(
+        int strongMillis,
+        int freshMillis,
+        int skewMillis,
+        int strongRequests,
+        int replacedWrites,
+        int documentChanges) {
+    /** No key remembers a write for longer. */
+    public static final long DAY_MILLIS = 86_400_000;
+
+    public static final RetryWindow DEFAULT = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 16_384);
+
+    /** @throws IllegalArgumentException if a strong key could forget a write that is still fresh */
+    public RetryWindow {
+        if (strongMillis <= freshMillis + skewMillis) {
+            throw new IllegalArgumentException("a strong key's memory must exceed the skew plus the fresh time");
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.gramme.sim;
+
+import java.util.Set;
+
+/** Something that a scenario can have in addition to its faults and its {@link Workload}. Any seed can draw any. */
+public enum Feature {
+    /** Most keys are not in memory, so that events wait for {@link SlowReads}. */
+    SLOW_READS,
+    /** Queues are so short that nodes refuse requests as overloaded. */
+    TINY_QUEUES,
+    /** Keys forget their writes within a run. */
+    SHORT_MEMORIES,
+    /** Pages and batches hold a few keys. */
+    SMALL_PAGES,
+    BACKGROUND_DELETES,
+    DOCUMENTS,
+    STRONG_KEYS,
+    TRANSACTIONS,
+    /** DynamoDB's writes. */
+    ITEMS,
+    RECORDS,
+    INDEXES,
+    /** One bucket has a change stream. */
+    STREAMS;
+
+    /** Returns the features without which this one can't run. */
+    Set<Feature> needs() {
+        return this == TRANSACTIONS ? Set.of(STRONG_KEYS) : this == ITEMS ? Set.of(DOCUMENTS, STRONG_KEYS) : Set.of();
+    }
+}

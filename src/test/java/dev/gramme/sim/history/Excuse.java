@@ -1,0 +1,37 @@
+package dev.gramme.sim.history;
+
+/** The reasons for which a checker may pass over one operation. Each is an exception that the manual states. */
+public enum Excuse {
+    /** Two disks, all copies, a site or half of a strong key's owners were lost, or a rollback had no witness. */
+    COPIES_LOST,
+    /** With {@code --durability interval}, a power failure lost the write before its fsync. */
+    NOT_YET_SYNCED,
+    /** A write that was not acknowledged may take effect, and a read does not settle that. */
+    UNKNOWN_OUTCOME,
+    /** The first attempt was forgotten with its disks or its purged tombstone. */
+    RETRY_FORGOTTEN,
+    /** A retry came after the window, or the write was delayed that long before it was dated. */
+    RETRY_WINDOW_OVER,
+    /** Last-write-wins orders by clocks, also for hedges and retries. */
+    ORDERED_BY_CLOCKS,
+    /** A majority of wrong clocks is believed. */
+    MOST_CLOCKS_WRONG,
+    /** A node that starts alone trusts its clock, and a plain value written just after a jump may expire late. */
+    CLOCK_WITHOUT_WITNESS,
+    /** Sloppy and local reads miss writes, and their conditions are best effort. */
+    SLOPPY_QUORUM,
+    /** A key recognises only its latest resent writes, and a document's network partition must heal in time. */
+    MEMORY_EXCEEDED,
+    /** A page may omit a strong key whose delete is undecided. */
+    UNDECIDED_DELETE,
+    /** A result that the key no longer holds is lost if its proposer crashes or times out. */
+    RESULT_LOST_WITH_PROPOSER,
+    /** A background delete misses hinted writes. */
+    ONLY_HINTED,
+    /** A write replaces the values that its coordinator considers expired. */
+    REPLACED_AS_EXPIRED,
+    /** Cut-off members take stray writes, and serve a deleted table if they form a quorum. */
+    CATALOGUE_MISSED,
+    /** The promise holds only once all members are upgraded. */
+    OLDER_MEMBER
+}
