@@ -8,9 +8,6 @@ import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.KeyRange;
-import dev.gramme.model.request.ListCommand;
-import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -73,7 +70,7 @@ public final class StrongClient {
     private final SimCluster cluster;
     private final Timeline timeline;
     private final Randomness random;
-    private final Randomness pages;
+    private final StrongLister lister;
     private final String name;
     private final RequestOptions options;
     private final long thinkNanos;
@@ -90,7 +87,7 @@ public final class StrongClient {
         this.timeline = cluster.timeline();
         this.name = name;
         this.random = cluster.random().fork(name);
-        this.pages = cluster.random().fork(name + " pages");
+        this.lister = new StrongLister(cluster, name);
         this.thinkNanos = thinkNanos;
         this.patienceMillis = random.chance(0.5) ? 700 : LONG_TIMEOUT_MILLIS;
         this.hasLongPauses = cluster.scenario().has(Fault.LONG_PAUSE);
@@ -157,8 +154,8 @@ public final class StrongClient {
         Known last = known.get(key);
         int dice = random.below(isHot ? 20 : 26);
         StrongOperation.Kind put = random.chance(0.1) ? StrongOperation.Kind.PUT_BRIEF : StrongOperation.Kind.PUT;
-        if (dice < 6 && pages.chance(0.4)) {
-            list(process, key);
+        if (dice < 6 && lister.takesTurn()) {
+            lister.list(process, key, options, patienceNanos(), this::begin);
         } else if (dice < 6) {
             read(process, key);
         } else if (dice < 8) {
@@ -227,30 +224,6 @@ public final class StrongClient {
                     begin();
                 })
                 .run(reply -> process.get(new GetCommand(key, options), reply));
-    }
-
-    /** Reads the key as a part of a page. Its value must be linearizable, whereas its absence need not be. */
-    private void list(NodeProcess process, Key key) {
-        StrongOperation read = record(key, StrongOperation.Kind.READ, StrongOperation.Condition.NONE);
-        KeyRange range = Lister.keys(key.bucket(), Bytes.EMPTY, cluster).from(key.fullName());
-        ListCommand command = new ListCommand.Keys(cluster.partitionOf(key), range, 1 + pages.below(3), true, options);
-        read.sent();
-        new ReplyOrTimeout<ListOutcome>(timeline, patienceNanos(), outcome -> {
-                    if (outcome instanceof ListOutcome.Keys page
-                            && !page.entries().isEmpty()
-                            && page.entries().getFirst().name().equals(key.fullName())) {
-                        Version version = StrongKeyMachine.versionOf(
-                                page.entries().getFirst().value().visible());
-                        read.answered(
-                                StrongOperation.Result.DONE,
-                                learn(key, version.dot(), version.content()),
-                                timeline.nowNanos());
-                    } else {
-                        read.answered(StrongOperation.Result.FAILED, null, timeline.nowNanos());
-                    }
-                    begin();
-                })
-                .run(reply -> process.list(command, reply));
     }
 
     /** @param test the conditions of a patch, as JSON before its operations */
@@ -361,8 +334,16 @@ public final class StrongClient {
         };
     }
 
-    /** Returns the names in a value. A patch that was carried out twice shows in the count, and adds a strange name. */
     private Set<String> learn(Key key, Dot dot, Content content) {
+        Set<String> names = namesIn(content);
+        if (!content.tombstone()) {
+            known.put(key, new Known(names, dot));
+        }
+        return names;
+    }
+
+    /** Returns the names in a value. A patch that was carried out twice shows in the count, and adds a strange name. */
+    static Set<String> namesIn(Content content) {
         if (content.tombstone()) {
             return Set.of();
         }
@@ -375,7 +356,7 @@ public final class StrongClient {
         if (json.getInteger("count") != names.size()) {
             names.add("counted " + json.getInteger("count"));
         }
-        known.put(key, new Known(names, dot));
+
         return names;
     }
 
