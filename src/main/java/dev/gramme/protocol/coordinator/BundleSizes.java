@@ -24,7 +24,7 @@ public final class BundleSizes {
     /**
      * Refuses a record for which the batch has no room. No other coordinator is tried, because it would store the
      * record apart from those that were accepted. Do not reword the text: the forwarding node, which may run another
-     * version, recognises the refusal by it ({@code ForwardedPut.isFinal}).
+     * version, recognises the refusal by it ({@code ForwardedCommand.isFinal}).
      */
     public static final PutOutcome.Failed FULL = new PutOutcome.Failed(
             Failure.OVERLOADED,

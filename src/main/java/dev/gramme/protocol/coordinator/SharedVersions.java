@@ -1,8 +1,6 @@
 package dev.gramme.protocol.coordinator;
 
-import dev.gramme.model.request.PutOutcome;
 import dev.gramme.protocol.core.EventContext;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Combines concurrent changes of one document (a JSON value in a bucket with the policy {@code merge}) into one
@@ -14,12 +12,8 @@ import org.jspecify.annotations.Nullable;
  * {@code WaitingChanges}, in {@code put}, is the implementation.
  */
 public interface SharedVersions {
-    /**
-     * Carries out a put, at once or with the next version.
-     *
-     * @return null if the put has begun; else why nothing was written
-     */
-    PutOutcome.@Nullable Failed start(PutRequest request, EventContext event, CoordinatorContext context);
+    /** Queues a change for the next version, if one is being replicated. Returns whether it did. */
+    boolean enqueue(PutRequest request, EventContext event, CoordinatorContext context);
 
     /** Notes that a put has written its version here and waits for W replicas. Later changes now wait for it. */
     void written(PutRequest request);

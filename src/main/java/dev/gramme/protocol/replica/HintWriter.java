@@ -57,29 +57,8 @@ final class HintWriter {
                 : StrayWrites.mergeHints(stateView.owned(partition, key), state).applyPolicy(policy);
     }
 
-    /**
-     * Writes the state that this node has made of a client's write: as its own state if it is an owner, and otherwise
-     * as a hint. The same log record has hints for the owners that have no other fallback.
-     *
-     * @return the id of the write
-     */
-    WriteId write(WriteTarget target, VersionSet state, ConflictPolicy policy, Effects out) {
-        int partition = target.partition();
-        NodeId hintFor = target.hintFor();
-        List<Mutation> mutations = new ArrayList<>(1 + target.unserved().size());
-        mutations.add(
-                hintFor == null
-                        ? new Mutation.SetState(partition, target.key(), state)
-                        : setHint(partition, target.key(), hintFor, state, /* pointer= */ false, policy));
-        for (NodeId owner : target.unserved()) {
-            mutations.add(setHint(partition, target.key(), owner, state, target.isOwned(), policy));
-            out.count(MetricEvent.HINT_STORED);
-        }
-        return stateView.write(mutations, out);
-    }
-
-    private Mutation setHint(
-            int partition, Key key, NodeId owner, VersionSet state, boolean pointer, ConflictPolicy policy) {
+    /** Returns the mutation that stores the {@link #hint}. */
+    Mutation setHint(int partition, Key key, NodeId owner, VersionSet state, boolean pointer, ConflictPolicy policy) {
         return new Mutation.SetHint(partition, key, owner, hint(partition, key, owner, state, pointer, policy));
     }
 

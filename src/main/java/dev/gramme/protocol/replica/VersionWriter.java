@@ -10,6 +10,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -24,8 +25,10 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -199,7 +202,7 @@ final class VersionWriter {
 
     private WriteResult.Written written(
             NewState made, int siblings, WriteTarget target, ConflictPolicy policy, PurgeFence fence, Effects out) {
-        WriteId writeId = hints.write(target, made.state(), policy, out);
+        WriteId writeId = store(target, made.state(), policy, out);
         return new WriteResult.Written(
                 writeId, made.state(), made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
     }
@@ -258,5 +261,24 @@ final class VersionWriter {
      */
     private static CausalContext withExpired(PutCommand command, VersionSet before, Now now) {
         return command.seen().withDots(before.expired(now.confirmedMillis()));
+    }
+
+    /**
+     * Stores the state as this node's own if it is an owner, and otherwise as a hint. The same log record has hints for
+     * the owners that have no other fallback.
+     */
+    private WriteId store(WriteTarget target, VersionSet state, ConflictPolicy policy, Effects out) {
+        int partition = target.partition();
+        NodeId hintFor = target.hintFor();
+        List<Mutation> mutations = new ArrayList<>(1 + target.unserved().size());
+        mutations.add(
+                hintFor == null
+                        ? new Mutation.SetState(partition, target.key(), state)
+                        : hints.setHint(partition, target.key(), hintFor, state, /* pointer= */ false, policy));
+        for (NodeId owner : target.unserved()) {
+            mutations.add(hints.setHint(partition, target.key(), owner, state, target.isOwned(), policy));
+            out.count(MetricEvent.HINT_STORED);
+        }
+        return stateView.write(mutations, out);
     }
 }

@@ -67,7 +67,7 @@ public final class LocalProposer implements Proposer {
      * The parked commands of each key, in lists that are never empty. They count as operations of the loop, which
      * bounds their number.
      */
-    private final Map<Key, List<StrongWrite>> parked = new HashMap<>();
+    private final Map<Key, List<StrongCommand>> parked = new HashMap<>();
 
     /**
      * @param acceptor casts this node's own votes, which a proposer always gets before it asks others
@@ -166,38 +166,38 @@ public final class LocalProposer implements Proposer {
         if (refusal != null) {
             return refusal;
         }
-        StrongWrite write = new StrongWrite(request, mayHaveActed, this, event, context);
+        StrongCommand command = new StrongCommand(request, mayHaveActed, this, event, context);
         context.hedging().earn();
-        context.operations().add(write);
-        context.operations().stepped(write);
-        if (pacedWrites.takes(write, event)) {
+        context.operations().add(command);
+        context.operations().stepped(command);
+        if (pacedWrites.takes(command, event)) {
             return null;
         }
-        List<StrongWrite> writes = new ArrayList<>(List.of(write));
+        List<StrongCommand> commands = new ArrayList<>(List.of(command));
         // A release or a trim goes first, and the commands that waited for it follow in the same round.
-        if (write.freesKey()) {
-            writes.addAll(unpark(request.key()));
+        if (command.freesKey()) {
+            commands.addAll(unpark(request.key()));
         }
-        enqueue(request.key(), writes, event, context);
+        enqueue(request.key(), commands, event, context);
         return null;
     }
 
     /**
      * Adds commands to the key's round, or starts one. Parks them if there is no memory for a new round.
      *
-     * @param writes must be mutable, because a new round takes over the list
+     * @param commands must be mutable, because a new round takes over the list
      */
-    void enqueue(Key key, List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
+    void enqueue(Key key, List<StrongCommand> commands, EventContext event, CoordinatorContext context) {
         Round running = rounds.get(key);
-        if (running == null && !writes.isEmpty() && !hasRoom(key, event, context)) {
-            writes.forEach(write -> write.awaitMemory(event));
+        if (running == null && !commands.isEmpty() && !hasRoom(key, event, context)) {
+            commands.forEach(command -> command.awaitMemory(event));
             return;
         }
         memory.stopWaiting(key);
         if (running != null) {
-            writes.forEach(running::add);
-        } else if (!writes.isEmpty()) {
-            startRound(writes, event, context);
+            commands.forEach(running::add);
+        } else if (!commands.isEmpty()) {
+            startRound(commands, event, context);
         }
     }
 
@@ -210,17 +210,18 @@ public final class LocalProposer implements Proposer {
                 });
     }
 
-    void park(StrongWrite write) {
-        parked.computeIfAbsent(write.command().key(), key -> new ArrayList<>()).add(write);
+    void park(StrongCommand command) {
+        parked.computeIfAbsent(command.command().key(), key -> new ArrayList<>())
+                .add(command);
     }
 
     /** Removes the parked commands of a key, and returns those that are still unanswered, the oldest first. */
-    List<StrongWrite> unpark(Key key) {
-        List<StrongWrite> writes = Objects.requireNonNullElseGet(parked.remove(key), ArrayList::new);
-        writes.removeIf(StrongWrite::isAnswered);
-        writes.sort(Comparator.comparingLong(write -> write.command().requestTime()));
-        writes.forEach(StrongWrite::unparked);
-        return writes;
+    List<StrongCommand> unpark(Key key) {
+        List<StrongCommand> commands = Objects.requireNonNullElseGet(parked.remove(key), ArrayList::new);
+        commands.removeIf(StrongCommand::isAnswered);
+        commands.sort(Comparator.comparingLong(command -> command.command().requestTime()));
+        commands.forEach(StrongCommand::unparked);
+        return commands;
     }
 
     /**
@@ -228,10 +229,10 @@ public final class LocalProposer implements Proposer {
      * when a release or a trim ends, because commands may have been parked while that was in flight.
      */
     void retryParked(Key key, EventContext event) {
-        List<StrongWrite> writes = parked.get(key);
-        if (writes != null) {
+        List<StrongCommand> commands = parked.get(key);
+        if (commands != null) {
             // The first one that wakes unparks them all.
-            writes.getFirst().retryAt(event.nanos());
+            commands.getFirst().retryAt(event.nanos());
         }
     }
 
@@ -239,7 +240,7 @@ public final class LocalProposer implements Proposer {
      * Forgets the round of {@code key}, and starts another one if writes are still waiting. That one inherits the key's
      * memory. Otherwise the memory is freed, and the next key that waits for some tries again.
      */
-    void roundEnded(Key key, List<StrongWrite> waiting, EventContext event, CoordinatorContext context) {
+    void roundEnded(Key key, List<StrongCommand> waiting, EventContext event, CoordinatorContext context) {
         rounds.remove(key);
         if (!waiting.isEmpty()) {
             startRound(waiting, event, context);
@@ -248,9 +249,9 @@ public final class LocalProposer implements Proposer {
         }
     }
 
-    private void startRound(List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
-        Round round = new Round(writes, this, event, context);
-        rounds.put(writes.getFirst().command().key(), round);
+    private void startRound(List<StrongCommand> commands, EventContext event, CoordinatorContext context) {
+        Round round = new Round(commands, this, event, context);
+        rounds.put(commands.getFirst().command().key(), round);
         context.operations().add(round);
         round.begin(event);
         context.operations().stepped(round);

@@ -91,7 +91,7 @@ final class PacedWrites {
      * Returns false if the write may begin now. Otherwise it is handed to the proposer later, or refused. The caller
      * must then leave it alone.
      */
-    boolean takes(StrongWrite write, EventContext event) {
+    boolean takes(StrongCommand write, EventContext event) {
         if (gates.isEmpty() || !write.addsChange()) {
             return false;
         }
@@ -112,11 +112,11 @@ final class PacedWrites {
         return true;
     }
 
-    private static int sizeBytes(StrongWrite write) {
+    private static int sizeBytes(StrongCommand write) {
         return InternalClient.sizeBytes(write.command().action());
     }
 
-    private static void refuse(StrongWrite write, EventContext event) {
+    private static void refuse(StrongCommand write, EventContext event) {
         event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
         write.answer(UnsentChanges.BEHIND, event);
     }
@@ -127,7 +127,7 @@ final class PacedWrites {
 
         private final Shard shard;
         private final CoordinatorContext context;
-        private final Queue<StrongWrite> queue = new ArrayDeque<>();
+        private final Queue<StrongCommand> queue = new ArrayDeque<>();
         private double permits = 1;
         private long endNanos;
         private long checkNanos;
@@ -158,7 +158,7 @@ final class PacedWrites {
                 gates.remove(shard);
             }
             for (int left = queue.size(); left > 0; left--) {
-                StrongWrite write = queue.remove();
+                StrongCommand write = queue.remove();
                 if (isOpen || takePermit()) {
                     leaves(write);
                     proposer.enqueue(write.command().key(), new ArrayList<>(List.of(write)), event, context);
@@ -172,7 +172,7 @@ final class PacedWrites {
             }
         }
 
-        private void leaves(StrongWrite write) {
+        private void leaves(StrongCommand write) {
             waiting--;
             waitingBytes -= sizeBytes(write);
         }

@@ -69,11 +69,10 @@ final class Round extends Operation {
     private final Acceptor acceptor;
     private final CoordinatorContext context;
     /**
-     * The commands of this round, in the order in which they came. Despite the name, they include reads and locks. The
-     * first {@code outcomes.size()} are in the proposal, and the others wait for the next round. This is the list that
-     * the constructor was given, not a copy.
+     * The commands of this round, in the order in which they came. The first {@code outcomes.size()} are in the
+     * proposal, and the others wait for the next round. This is the list that the constructor was given, not a copy.
      */
-    private final List<StrongWrite> writes;
+    private final List<StrongCommand> commands;
 
     /**
      * The answer for each command of the proposal, at the same index. Clients get it only once a majority has accepted.
@@ -101,10 +100,10 @@ final class Round extends Operation {
 
     private long pollOpenedNanos;
 
-    Round(List<StrongWrite> writes, LocalProposer proposer, EventContext event, CoordinatorContext context) {
-        super(writes.getFirst().partition, event);
-        this.key = writes.getFirst().command().key();
-        this.writes = writes;
+    Round(List<StrongCommand> commands, LocalProposer proposer, EventContext event, CoordinatorContext context) {
+        super(commands.getFirst().partition, event);
+        this.key = commands.getFirst().command().key();
+        this.commands = commands;
         this.proposer = proposer;
         this.acceptor = proposer.acceptor();
         this.context = context;
@@ -115,14 +114,14 @@ final class Round extends Operation {
     }
 
     /** Lets a command wait for the next proposal. */
-    void add(StrongWrite write) {
-        writes.add(write);
+    void add(StrongCommand command) {
+        commands.add(command);
     }
 
     /** Tells the caller which state the next vote may need from disk; null if an answer may lead to other keys too. */
     @Override
     public @Nullable Key onlyKey() {
-        return writes.stream().anyMatch(StrongWrite::mayLeadToOtherKeys) ? null : key;
+        return commands.stream().anyMatch(StrongCommand::mayLeadToOtherKeys) ? null : key;
     }
 
     /**
@@ -136,7 +135,7 @@ final class Round extends Operation {
         timers.cancel();
         if (highest.isAbove(Ballot.NONE)) {
             // The rival may be carrying out hedges of these very commands.
-            writes.forEach(write -> write.declineIfOfferEnded(event));
+            commands.forEach(command -> command.declineIfOfferEnded(event));
             if (endIfUnwanted(event)) {
                 return;
             }
@@ -191,11 +190,11 @@ final class Round extends Operation {
     /** Carries out the waiting commands on the latest state, and asks the owners to accept the result. */
     private void propose(Majority majority, Ballot ballot, VersionSet latest, EventContext event) {
         // Answer the commands whose deadlines have passed, as after a long GC pause, so that they are not proposed.
-        List.copyOf(writes).forEach(write -> write.wake(event));
+        List.copyOf(commands).forEach(command -> command.wake(event));
         if (phase == Phase.PREPARING) {
             // If a hedge has won, the transaction may be over, and its late lock would block the key until the sweep.
-            writes.stream()
-                    .filter(write -> write.command().action() instanceof Action.Lock)
+            commands.stream()
+                    .filter(command -> command.command().action() instanceof Action.Lock)
                     .forEach(lock -> lock.declineIfOfferEnded(event));
         }
         if (endIfUnwanted(event)) {
@@ -208,13 +207,13 @@ final class Round extends Operation {
                 majority.size(),
                 acceptor::mint,
                 event.now().wallMillis());
-        while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS)
+        while (outcomes.size() < Math.min(commands.size(), MAX_COMMANDS)
                 && !machine.isFull()
-                && writes.get(outcomes.size()).isCoveredByLease()) {
-            StrongWrite next = writes.get(outcomes.size());
+                && commands.get(outcomes.size()).isCoveredByLease()) {
+            StrongCommand next = commands.get(outcomes.size());
             // If the write can wait, awaitsTrim hands it back to the LocalProposer until the key is trimmed.
             if (machine.isCrowded() && next.awaitsTrim(event)) {
-                writes.remove(outcomes.size());
+                commands.remove(outcomes.size());
             } else {
                 outcomes.add(next.carryOut(machine, event));
             }
@@ -222,14 +221,14 @@ final class Round extends Operation {
         if (endIfUnwanted(event)) {
             return;
         }
-        List<StrongWrite> taken = List.copyOf(writes.subList(0, outcomes.size()));
+        List<StrongCommand> taken = List.copyOf(commands.subList(0, outcomes.size()));
         VersionSet proposal = machine.proposal(ballot);
         event.out().count(MetricEvent.STRONG_PROPOSED);
         VoteRequest accept = new VoteRequest.Accept(id, key, majority.ring(), proposal);
         boolean isPrepared = phase == Phase.PREPARING;
         Poll asked = new Poll(majority, accept, ballot, context.self(), proposal);
         if (open(Phase.ACCEPTING, asked, event) instanceof Acceptor.Cast own) {
-            taken.forEach(StrongWrite::proposed);
+            taken.forEach(StrongCommand::proposed);
             // Send a delta from the state that the other owners most likely hold. After a Prepare that is the latest
             // one among the promises, which may be later than this node's own.
             asked.send(isPrepared ? StateDeltas.between(latest, proposal) : own.delta(), lastDeadlineNanos(), event);
@@ -301,7 +300,7 @@ final class Round extends Operation {
         /** True if this vote may start a further poll, round or read, which may have to load a state from disk. */
         @Override
         public boolean mayWaitForDisk() {
-            return isAwaited() && (writes.size() > outcomes.size() || onlyKey() == null);
+            return isAwaited() && (commands.size() > outcomes.size() || onlyKey() == null);
         }
     }
 
@@ -353,11 +352,11 @@ final class Round extends Operation {
 
     /** Tells the nodes that have forwarded commands to keep waiting, so that they do not turn to a rival. */
     private void reportProgress(EventContext event) {
-        writes.forEach(write -> write.reportProgress(event));
+        commands.forEach(command -> command.reportProgress(event));
     }
 
     private long lastDeadlineNanos() {
-        return writes.stream().mapToLong(StrongWrite::deadlineNanos).max().orElse(NEVER);
+        return commands.stream().mapToLong(StrongCommand::deadlineNanos).max().orElse(NEVER);
     }
 
     @Override
@@ -401,7 +400,7 @@ final class Round extends Operation {
         if (hasOwnVote && asked.isWon() && phase == Phase.ACCEPTING) {
             asked.checkDecided();
             lateOwners.addAll(asked.silentOnDelta());
-            writes.subList(outcomes.size(), writes.size()).forEach(write -> write.reportProgress(event));
+            commands.subList(outcomes.size(), commands.size()).forEach(command -> command.reportProgress(event));
             end(outcomes, event);
         } else if (!hasOwnVote
                 || (isDue && asked.majority().isOutdated(event.cluster().view()))) {
@@ -434,7 +433,7 @@ final class Round extends Operation {
     }
 
     private void fail(PutOutcome.Failed why, EventContext event) {
-        end(Collections.nCopies(writes.size(), why), event);
+        end(Collections.nCopies(commands.size(), why), event);
     }
 
     /**
@@ -444,12 +443,12 @@ final class Round extends Operation {
     private void end(List<PutOutcome> answers, EventContext event) {
         closePoll(lateOwners.isEmpty() ? Phase.ENDED : Phase.LINGERING);
         timers.linger(event);
-        proposer.roundEnded(key, new ArrayList<>(writes.subList(answers.size(), writes.size())), event, context);
+        proposer.roundEnded(key, new ArrayList<>(commands.subList(answers.size(), commands.size())), event, context);
         for (int i = 0; i < answers.size(); i++) {
-            writes.get(i).answer(answers.get(i), event);
+            commands.get(i).answer(answers.get(i), event);
         }
         // A lingering round holds no values.
-        writes.clear();
+        commands.clear();
         outcomes.clear();
     }
 
@@ -460,10 +459,10 @@ final class Round extends Operation {
      * @return whether the round has ended
      */
     private boolean endIfUnwanted(EventContext event) {
-        if (outcomes.isEmpty() || writes.stream().allMatch(StrongWrite::isAnswered)) {
-            writes.removeIf(StrongWrite::isAnswered);
+        if (outcomes.isEmpty() || commands.stream().allMatch(StrongCommand::isAnswered)) {
+            commands.removeIf(StrongCommand::isAnswered);
         }
-        if (writes.isEmpty()) {
+        if (commands.isEmpty()) {
             end(List.of(), event);
         }
         return isAnswered();
@@ -498,7 +497,7 @@ final class Round extends Operation {
         if (context.hedging().mayHedge(context.self(), timers.openedNanos(), event.nanos())) {
             event.out().count(MetricEvent.PROPOSER_RESIGNED);
             context.hedging().overtaken(context.self(), event.nanos());
-            List.copyOf(writes).forEach(write -> write.resign(event));
+            List.copyOf(commands).forEach(command -> command.resign(event));
         }
     }
 

@@ -20,7 +20,7 @@ import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
-import dev.gramme.protocol.coordinator.put.ForwardedPut;
+import dev.gramme.protocol.coordinator.put.ForwardedCommand;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnsentChanges;
@@ -310,7 +310,7 @@ final class StrongRead extends Operation {
         if (silent.equals(context.self())) {
             if (isOverdue && request.replyTarget() instanceof ReplyTarget.Reader && mayHedge(silent, event)) {
                 over = true;
-                ForwardedPut.takeOver(request, beganNanos, event, context);
+                ForwardedCommand.takeOver(request, beganNanos, event, context);
             }
         } else if (!candidates.isEmpty()) {
             if (mayHedge(silent, event)) {

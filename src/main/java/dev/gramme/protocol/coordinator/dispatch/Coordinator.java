@@ -33,9 +33,10 @@ import dev.gramme.protocol.coordinator.get.GetOperation;
 import dev.gramme.protocol.coordinator.list.DotsOperation;
 import dev.gramme.protocol.coordinator.list.Pages;
 import dev.gramme.protocol.coordinator.list.SurveyOperation;
-import dev.gramme.protocol.coordinator.put.ForwardedPut;
+import dev.gramme.protocol.coordinator.put.ForwardedCommand;
 import dev.gramme.protocol.coordinator.put.ForwardedPutFilter;
 import dev.gramme.protocol.coordinator.put.Offers;
+import dev.gramme.protocol.coordinator.put.PutOperation;
 import dev.gramme.protocol.coordinator.put.WaitingChanges;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
@@ -55,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A get becomes a {@link GetOperation}, and a listing begins in {@link Pages} or a {@link SurveyOperation}.
  *   <li>A put becomes a {@code PutOperation} if this node is the best one to coordinate it, and otherwise a
- *       {@link ForwardedPut}, which sends it to a node that calls {@link #coordinatePut}.
+ *       {@link ForwardedCommand}, which sends it to a node that calls {@link #coordinatePut}.
  *   <li>A request that this node coordinates in a strong bucket goes to the {@link Proposer}.
  * </ul>
  *
@@ -189,24 +190,27 @@ public final class Coordinator {
         } else {
             // Not a real refusal: it leads to forwarding below, and the client gets it only if that yields no better
             // answer.
-            refusal = ForwardedPut.UNREACHABLE;
+            refusal = ForwardedCommand.UNREACHABLE;
         }
         if (refusal == null) {
             return;
         }
-        if (ForwardedPut.isFinal(refusal)) {
+        if (ForwardedCommand.isFinal(refusal)) {
             request.answer(refusal, event);
         } else {
-            ForwardedPut.start(request, candidates, isBestHere, refusal, event, context);
+            ForwardedCommand.start(request, candidates, isBestHere, refusal, event, context);
         }
     }
 
     /** Returns null if the put has begun here; else why nothing was written. */
     private static PutOutcome.@Nullable Failed begin(
             PutRequest request, EventContext event, CoordinatorContext context) {
-        return request.isStrong()
-                ? context.proposer().propose(request, /* mayHaveActed= */ false, event, context)
-                : context.sharedVersions().start(request, event, context);
+        if (request.isStrong()) {
+            return context.proposer().propose(request, /* mayHaveActed= */ false, event, context);
+        }
+        return context.sharedVersions().enqueue(request, event, context)
+                ? null
+                : PutOperation.start(request, event, context);
     }
 
     /**

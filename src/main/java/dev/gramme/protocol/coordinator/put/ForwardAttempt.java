@@ -12,7 +12,7 @@ import dev.gramme.protocol.core.RetryTimeout;
 import dev.gramme.protocol.core.hedge.RequestKind;
 
 /**
- * One copy of a {@link ForwardedPut} that a candidate has not answered yet, with the times for which it is waited for.
+ * One copy of a {@link ForwardedCommand} that a candidate has not answered yet, with the times for which it is waited for.
  */
 final class ForwardAttempt {
     final NodeId node;

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a {@link ForwardedPut} to candidates, and knows which of them have it and which may still get it. */
+/** Sends a {@link ForwardedCommand} to candidates, and knows which of them have it and which may still get it. */
 final class ForwardCandidates {
     private final Operation put;
     private final PutRequest request;

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * {@code operations().stepped(this)}, which sets the timer or removes the finished operation. The caller does that for
  * the callbacks of {@link Operation}; {@link #begin} and {@link #writeEnded} must do it themselves.
  */
-final class PutOperation extends Operation implements WriteWaiter {
+public final class PutOperation extends Operation implements WriteWaiter {
     private final PutRequest request;
     private final WritePlan plan;
 
@@ -103,7 +103,8 @@ final class PutOperation extends Operation implements WriteWaiter {
      *
      * @return null if the operation has begun; else why nothing was written
      */
-    static PutOutcome.@Nullable Failed start(PutRequest request, EventContext event, CoordinatorContext context) {
+    public static PutOutcome.@Nullable Failed start(
+            PutRequest request, EventContext event, CoordinatorContext context) {
         NodeId self = context.self();
         ClusterView view = event.cluster().view();
         BucketProperties bucket = event.cluster().bucket(request.key().bucket());

@@ -2,7 +2,6 @@ package dev.gramme.protocol.coordinator.put;
 
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.SharedVersions;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Combines concurrent changes of one document into one version, much like a group commit. Each version is a whole copy
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only <i>shareable</i> requests take part: patches that do not depend on an earlier read. For each document:
  *
  * <ol>
- *   <li>The first change finds no queue, so {@link #start} begins its put at once.
+ *   <li>The first change finds no queue, so its put begins at once.
  *   <li>That put writes its version at this node and calls {@link #written}, which opens an empty queue.
  *   <li>Later changes join the queue, each as a {@link WaitingChange}.
  *   <li>When the put has its outcome, or a change has waited too long, {@link #beginWaiting} removes the queue. Changes
@@ -36,16 +34,14 @@ public final class WaitingChanges implements SharedVersions {
     /** For each document of which a version is being stored: the changes that wait for that. */
     private final Map<Key, List<WaitingChange>> waiting = new HashMap<>();
 
-    /** Returns null if the put has begun or is queued; otherwise why it was refused. */
     @Override
-    public PutOutcome.@Nullable Failed start(PutRequest request, EventContext event, CoordinatorContext context) {
+    public boolean enqueue(PutRequest request, EventContext event, CoordinatorContext context) {
         List<WaitingChange> others = request.isShareable() ? waiting.get(request.key()) : null;
         // The puts of a client's batch (isTogether) must stay in step with each other, so none of them waits.
-        if (others == null || context.operations().isTogether()) {
-            return PutOperation.start(request, event, context);
-        }
-        if (context.operations().isFull()) {
-            return Admission.overloaded(event);
+        if (others == null
+                || context.operations().isTogether()
+                || context.operations().isFull()) {
+            return false;
         }
         WaitingChange change =
                 new WaitingChange(event.out().nextId(RequestOrigin.COORDINATOR), request, event, context);
@@ -53,7 +49,7 @@ public final class WaitingChanges implements SharedVersions {
         context.operations().add(change);
         context.operations().stepped(change);
         others.add(change);
-        return null;
+        return true;
     }
 
     @Override

@@ -12,18 +12,18 @@ import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
-import dev.gramme.protocol.coordinator.put.ForwardedPut;
+import dev.gramme.protocol.coordinator.put.ForwardedCommand;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 
 /**
  * A command for a strong key, from its arrival at the proposer until it is answered. This class keeps its deadline and
- * sends the answer. Despite the name, the command may also be a read, a lock or a release.
+ * sends the answer. The command may be a write, a read, a lock or a release.
  *
  * <p>A command that can't proceed is <em>parked</em>: {@link LocalProposer} keeps it for a later round. That happens if
  * the key is locked, if memory is short, or if the bucket's history has fallen behind in publishing the key's changes.
  */
-final class StrongWrite extends Operation {
+final class StrongCommand extends Operation {
     /** The longest wait for a change stream to catch up. It ends a second before {@link #lateNanos}. */
     private static final long MAX_HISTORY_WAIT_MILLIS = Proposer.FRESH_MILLIS - 1_000;
 
@@ -74,7 +74,7 @@ final class StrongWrite extends Operation {
 
     private boolean answered;
 
-    StrongWrite(
+    StrongCommand(
             PutRequest request,
             boolean mayHaveActed,
             LocalProposer proposer,
@@ -211,7 +211,7 @@ final class StrongWrite extends Operation {
         if (request.replyTarget() instanceof ReplyTarget.Peer sender) {
             sender.decline(/* isSlow= */ true, mayHaveActed, event);
         } else {
-            ForwardedPut.takeOver(request, beganNanos, event, context);
+            ForwardedCommand.takeOver(request, beganNanos, event, context);
         }
     }
 

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests for strong keys, even reads, are forwarded to their proposer in the same way. The records of one batch
  * are separate puts that must all reach the same coordinator.
  */
-public final class ForwardedPut extends Operation {
+public final class ForwardedCommand extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
             new PutOutcome.Failed(Failure.UNAVAILABLE, "no node that can coordinate the put can be reached");
 
@@ -67,7 +67,7 @@ public final class ForwardedPut extends Operation {
 
     private boolean answered;
 
-    private ForwardedPut(
+    private ForwardedCommand(
             PutRequest request,
             PutOutcome.Failed refusal,
             long beganNanos,
@@ -96,7 +96,7 @@ public final class ForwardedPut extends Operation {
             PutOutcome.Failed refusal,
             EventContext event,
             CoordinatorContext context) {
-        ForwardedPut put = new ForwardedPut(request, refusal, event.nanos(), event, context);
+        ForwardedCommand put = new ForwardedCommand(request, refusal, event.nanos(), event, context);
         if (isRefusedHere) {
             put.candidates.triedHere();
         }
@@ -109,7 +109,7 @@ public final class ForwardedPut extends Operation {
      * @param beganNanos when the command began here
      */
     public static void takeOver(PutRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
-        ForwardedPut put = new ForwardedPut(request, UNREACHABLE, beganNanos, event, context);
+        ForwardedCommand put = new ForwardedCommand(request, UNREACHABLE, beganNanos, event, context);
         put.mayHaveActed(context.self() + " has a slow disk");
         put.candidates.declined(context.self());
         put.begin(
