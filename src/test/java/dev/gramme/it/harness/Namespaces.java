@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * A network of hosts on this machine, each in its own network namespace. Two switches (bridges), left and right, are
@@ -151,6 +152,17 @@ public final class Namespaces implements AutoCloseable, Place.Chooser {
         Relay outside = Relay.outside(FreePorts.next(), socket);
         relays.add(outside);
         return outside.port();
+    }
+
+    /** Counts the established connections that a node has opened to other nodes, by their address. */
+    public Map<String, Long> connectionsByPeer(String id) throws IOException, InterruptedException {
+        // The columns are two queue lengths, the local address and the peer's.
+        return Shell.run("ip", "netns", "exec", namespaceOf(hostOf(id)), "ss", "-Htn", "state", "established")
+                .lines()
+                .map(String::strip)
+                .filter(line -> line.endsWith(":" + BRIDGE_PORT))
+                .collect(Collectors.groupingBy(
+                        line -> line.substring(line.lastIndexOf(' ') + 1), Collectors.counting()));
     }
 
     /** Cuts the link between left and right. */

@@ -1,5 +1,6 @@
 package dev.gramme.it.torture;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
 import dev.gramme.it.harness.Figures;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,7 +46,12 @@ class TortureIT {
     private static final String COLLECT_AFTER = SEED % 2 == 0 ? "90s" : "1d";
 
     /** Even seeds also have the threads of a larger machine, whose nodes open several connections to each peer. */
-    private static final String LOOPS = SEED % 2 == 0 ? "4" : "0";
+    private static final boolean IS_LARGE_MACHINE = SEED % 2 == 0;
+
+    private static final String LOOPS = IS_LARGE_MACHINE ? "4" : "0";
+
+    /** Two connections to each peer take two event loops per peer, and a join adds a fifth peer. */
+    private static final String EVENT_LOOPS = IS_LARGE_MACHINE ? "10" : "0";
 
     private static final int NODES = 5;
     private static final String CLUSTER_KEY = "the cluster key of the campaign";
@@ -101,7 +108,7 @@ class TortureIT {
             "--loops",
             LOOPS,
             "--event-loops",
-            LOOPS,
+            EVENT_LOOPS,
             "--dynamodb"
         };
         return TestCluster.start(first, directory, id -> advertised(network.placeOf(id)), NODES, flags);
@@ -126,6 +133,9 @@ class TortureIT {
             try (workloads) {
                 long endNanos = circumstances.nowNanos() + (long) (MINUTES * 60e9);
                 startWorkloads(workloads, stage, clients, requests, faults);
+                if (IS_LARGE_MACHINE) {
+                    awaitSeveralConnectionsPerPeer(stage);
+                }
                 try (Checkups checkups = new Checkups(stage, service, doctor, /* isStrict= */ MINUTES >= 5)) {
                     while (circumstances.nowNanos() < endNanos && !workloads.hasFailed()) {
                         faults.happen(faults.draw());
@@ -185,6 +195,17 @@ class TortureIT {
         workloads.start(new BatchWorkload(clients, requests, BUCKETS));
         workloads.start(new ListingWorkload(clients, requests, BUCKETS));
         workloads.start(new BackgroundDeleteWorkload(clients, requests, BUCKETS));
+    }
+
+    private static void awaitSeveralConnectionsPerPeer(Stage stage) {
+        for (TestNode node : stage.cluster().nodes()) {
+            Awaitility.await("several connections from " + node.id() + " to each peer")
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(
+                                    stage.network().connectionsByPeer(node.id()).values())
+                            .hasSize(NODES - 1)
+                            .allMatch(connections -> connections > 1));
+        }
     }
 
     /** Waits until all values have expired that ever will, and lets the owners compare what they hold. */
