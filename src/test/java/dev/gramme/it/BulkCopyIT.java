@@ -3,6 +3,7 @@ package dev.gramme.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.AcknowledgedKey;
+import dev.gramme.it.harness.Figures;
 import dev.gramme.it.harness.Load;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Operator;
@@ -61,6 +62,10 @@ class BulkCopyIT {
                 ReadBack.everywhere(cluster.nodes(), acknowledged, "?r=2&quorum=strict");
                 assertHasCopies(wiped);
                 assertHasCopies(joining);
+                Figures.show(
+                        "bulk-copy",
+                        "checkpoints of the wiped node, for " + PARTITIONS + " partitions: "
+                                + (long) wiped.metric("gramme_checkpoints_total") + "\n");
             }
         }
     }

@@ -13,7 +13,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
-import java.util.function.IntPredicate;
 
 /**
  * Starts and drives the {@link BulkCopy bulk copies} that one data loop of this node receives, at most one for each
@@ -48,11 +47,11 @@ public final class BulkCopies {
     private final int pieceBytes;
     private final PendingRequests requests;
     private final IntConsumer onInstalled;
-    private final FenceSurvey survey;
+    private final Runnable onMissedPurge;
     private final SortedMap<Integer, BulkCopy> active = new TreeMap<>();
 
     /**
-     * @param isIncomplete whether a partition belongs to this loop, and this node may have lost some of it
+     * @param onMissedPurge runs when a copy shows that this node has missed a purge
      * @param onInstalled receives each partition that has got states without a merge
      */
     public BulkCopies(
@@ -60,14 +59,14 @@ public final class BulkCopies {
             Receiver receiver,
             int pieceBytes,
             PendingRequests requests,
-            IntPredicate isIncomplete,
+            Runnable onMissedPurge,
             IntConsumer onInstalled) {
         this.self = self;
         this.receiver = receiver;
         this.pieceBytes = pieceBytes;
         this.requests = requests;
         this.onInstalled = onInstalled;
-        this.survey = new FenceSurvey(self, isIncomplete, requests.newGroup());
+        this.onMissedPurge = onMissedPurge;
     }
 
     /**
@@ -94,9 +93,12 @@ public final class BulkCopies {
         return true;
     }
 
-    /** Called when a copy shows that this node has missed a purge, to check the other partitions too. */
-    void purgeWasMissed(EventContext event) {
-        survey.begin(event);
+    /**
+     * After a missed purge, a copy can't be installed until the next checkpoint. If the node learns of the other
+     * partitions' purges now, one checkpoint serves them all.
+     */
+    void purgeWasMissed() {
+        onMissedPurge.run();
     }
 
     void installed(int partition) {

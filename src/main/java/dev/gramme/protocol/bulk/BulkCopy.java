@@ -198,7 +198,7 @@ final class BulkCopy implements Requester {
         PurgeFences fences = event.cluster().purgeFences();
         // The source has carried out a purge that this node never agreed to, so this node has missed it.
         if (piece.purgedFence().isNewerThan(fences.promisedFence(partition))) {
-            copies.purgeWasMissed(event);
+            copies.purgeWasMissed();
         }
         fences.observe(partition, /* fence= */ PurgeFence.NONE, piece.purgedFence());
         if (piece.fence().isOlderThan(PurgeFence.max(piece.purgedFence(), fences.purgedFence(partition)))) {

@@ -179,7 +179,7 @@ public final class BulkSource {
                 request.id(), ReplicaStatus.OK, copy, piece.parts(), piece.next(), session.fence, purgedFence);
     }
 
-    /** Even a refusal names this node's purged fence, on which {@link FenceSurvey} relies. */
+    /** Even a refusal names this node's purged fence, because nodes before 0.7 ask for it that way. */
     private static BulkPiece refusal(BulkRequest request, ReplicaStatus status, EventContext event) {
         boolean exists = request.partition() < event.cluster().view().ring().partitions();
         return BulkPiece.refusal(

@@ -305,7 +305,6 @@ public final class DataPlane {
      */
     private DataEffect.Persist beforeWrite(DataEffect.Persist write, EventContext context) {
         List<Mutation> record = write.mutations();
-        parts.purge.written(record, context);
         parts.loads.written(record);
         parts.sortedViews.written(record, context.now().wallMillis());
         parts.snapshot.beforeWrite(record);

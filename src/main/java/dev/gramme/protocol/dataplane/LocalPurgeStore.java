@@ -188,18 +188,6 @@ final class LocalPurgeStore implements PurgeStore {
         }
     }
 
-    @Override
-    public @Nullable Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis) {
-        try {
-            List<ReplicaStore.Entry> entries = keys.stream()
-                    .map(key -> new ReplicaStore.Entry(key, store.read(partition, key)))
-                    .toList();
-            return purgeable(entries, null, wallMillis, ageMillis);
-        } catch (StoreBrokenException e) {
-            return null;
-        }
-    }
-
     /**
      * Picks the purgeable keys among {@code entries}.
      *

@@ -183,9 +183,8 @@ final class PlaneComponents {
 
         // Anti-entropy, hinted handoff and transfers.
         LocalStores stores = new LocalStores(replica, store, hints, dots, incompletePartitions);
-        IntPredicate isIncompleteHere = isOfThisLoop.and(incompletePartitions::isIncomplete);
-        this.bulkCopies =
-                new BulkCopies(self, stores, settings.pullPageBytes(), requests, isIncompleteHere, this::copiedInBulk);
+        this.bulkCopies = new BulkCopies(
+                self, stores, settings.pullPageBytes(), requests, purge::askForFencesNow, this::copiedInBulk);
         this.exchanges = Exchanges.of(settings, loopPartitions, stores, merkleTrees, bulkCopies, requests, budgets);
         this.partitionHandoffs =
                 PartitionHandoffs.of(settings, loopPartitions, stores, exchanges, bulkCopies, requests, budgets);

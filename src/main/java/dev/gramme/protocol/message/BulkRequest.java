@@ -15,12 +15,4 @@ import dev.gramme.model.version.Bytes;
 public record BulkRequest(long id, int partition, long ring, long copy, Bytes position, int maxBytes, long heldBytes)
         implements Message.PartitionRequest {
     public static final long NEW_COPY = 0;
-
-    /**
-     * Returns a request that only asks for the owner's purged fence. It claims to hold everything already, so the owner
-     * declines it, and even a refusal carries that fence.
-     */
-    public static BulkRequest forFence(long id, int partition, long ring) {
-        return new BulkRequest(id, partition, ring, NEW_COPY, Bytes.EMPTY, 0, Long.MAX_VALUE);
-    }
 }

@@ -211,6 +211,11 @@ final class FenceDiscovery {
         return any;
     }
 
+    /** Ends the wait before the unanswered questions are repeated. */
+    void askNow() {
+        retryMillis = 0;
+    }
+
     void tick(EventContext event) {
         if (unanswered.isEmpty() && purgedFences.isEmpty()) {
             return;

@@ -80,7 +80,7 @@ final class PurgePass {
         }
     }
 
-    boolean isDue(EventContext event) {
+    private boolean isDue(EventContext event) {
         return event.nanos() - nextScanNanos >= 0;
     }
 

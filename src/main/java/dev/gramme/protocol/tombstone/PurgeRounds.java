@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The purge rounds that one data loop leads. Callers {@link #begin} a partition and {@link #add} pages of keys to it
+ * The purge rounds that one data loop leads. The {@link PurgePass} begins a partition and adds pages of keys to it
  * until there are enough for a round. A round waits for other nodes and for the disk, so rounds of several partitions
  * are in progress at the same time. Not thread-safe.
  */
@@ -89,15 +89,6 @@ final class PurgeRounds {
         return begun.size() < MAX_ROUNDS || begun.stream().anyMatch(each -> each.round() == null);
     }
 
-    int size() {
-        return begun.size();
-    }
-
-    /** Whether the latest round was refused by a member that does not purge. */
-    boolean isRefused() {
-        return !notPurging.isEmpty();
-    }
-
     /** Whether a round can succeed now: it needs every member, and a ring that does not change. */
     boolean canLead(ClusterView view) {
         Ring settled = view.topology().settled();
@@ -111,7 +102,7 @@ final class PurgeRounds {
         return TombstonePurge.isLeader(self, which, settled) && !purgeStore.isIncomplete(which);
     }
 
-    boolean isBegun(int which) {
+    private boolean isBegun(int which) {
         return begun.stream().anyMatch(each -> each.partition == which);
     }
 

@@ -84,14 +84,6 @@ public interface PurgeStore {
             EventContext event,
             Consumer<@Nullable Page> then);
 
-    /**
-     * Those of {@code keys} that may be purged, as a last page.
-     *
-     * @return null if the partition's store can't be read now
-     */
-    @Nullable
-    Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis);
-
     /** Brings the keys into memory as a batch, and runs {@code then} at once or in a later event. */
     default void load(int partition, List<KeyDigest> keys, EventContext event, Consumer<EventContext> then) {
         then.accept(event);

@@ -5,11 +5,8 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.version.Version;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pace.ReclaimPace;
 import dev.gramme.protocol.message.PurgeReply;
@@ -24,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The entry point of the purge protocol for one data loop. It routes ticks, messages and new views to its parts:
  *
  * <ul>
- *   <li>{@link PurgePass} and {@link RecentDeletePurge} find old tombstones, and {@link PurgeRounds} leads the rounds
- *       that purge them.
+ *   <li>{@link PurgePass} finds old tombstones, and {@link PurgeRounds} leads the rounds that purge them.
  *   <li>{@link PurgeParticipant} answers the leaders of rounds, this node included.
  *   <li>{@link FenceDiscovery} asks other owners for their fences.
  *   <li>{@link FenceJournal} writes to the disk, and quarantines data that may be outdated.
@@ -40,7 +36,6 @@ public final class TombstonePurge {
     private final PurgeLimits limits;
     private final PurgeStore purgeStore;
     private final PurgeRounds rounds;
-    private final RecentDeletePurge recentDeletes;
     private final PurgePass pass;
     private final FenceDiscovery discovery;
     private final PartitionFences fences;
@@ -74,7 +69,6 @@ public final class TombstonePurge {
         this.purgeStore = purgeStore;
         this.pass = new PurgePass(loopPartitions, limits, purgeStore, backgroundBudget);
         this.rounds = new PurgeRounds(self, purgeStore, fences, this::request, pass);
-        this.recentDeletes = new RecentDeletePurge(rounds, limits, purgeStore, backgroundBudget);
         this.discovery = new FenceDiscovery(self, loopPartitions, limits.isOff(), fences, journal, first);
         for (int p : loopPartitions.among(first.settled().partitions())) {
             journal.witnesses().started(p);
@@ -93,7 +87,7 @@ public final class TombstonePurge {
 
     /** Whether there is much to purge, so that this loop needs frequent ticks. */
     public boolean isBusy() {
-        return recentDeletes.isWaiting() || (pass.isFindingKeys() && rounds.hasRoom());
+        return pass.isFindingKeys() && rounds.hasRoom();
     }
 
     /**
@@ -175,8 +169,6 @@ public final class TombstonePurge {
             participant.tick(bootId, event);
             if (!limits.isOff()) {
                 rounds.tick(event);
-                // If a member has purges disabled, the pass pauses before it tries again, and so do recent deletes.
-                recentDeletes.tick(rounds.isRefused() && !pass.isDue(event), event);
                 pass.tick(rounds, event);
             }
         });
@@ -204,22 +196,9 @@ public final class TombstonePurge {
         });
     }
 
-    /** Notes what this node is writing, to find deletes later without reading all data. */
-    public void written(List<Mutation> mutations, EventContext event) {
-        for (Mutation mutation : mutations) {
-            if (mutation instanceof Mutation.SetState set && isDeleted(set.state())) {
-                recentDeletes.deleted(set.partition(), set.key(), event);
-            }
-        }
-    }
-
-    private static boolean isDeleted(VersionSet state) {
-        for (Version version : state.siblings()) {
-            if (!version.content().tombstone()) {
-                return false;
-            }
-        }
-        return true;
+    /** Repeats the unanswered questions for other owners' fences at the next tick. */
+    public void askForFencesNow() {
+        discovery.askNow();
     }
 
     private void writeEnded(FenceJournal.PendingWrite write, boolean durable, EventContext event) {

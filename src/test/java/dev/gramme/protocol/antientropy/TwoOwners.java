@@ -102,7 +102,7 @@ public final class TwoOwners {
                     this,
                     toBuild,
                     new AllComplete(),
-                    new BulkCopies(id, new WithoutFiles(), 1, requests, partition -> false, partition -> {}),
+                    new BulkCopies(id, new WithoutFiles(), 1, requests, () -> {}, partition -> {}),
                     requests,
                     exchangeGate);
             this.serving = new ExchangeResponder(id, this, this, exchangeInitiator, toBuild, answerGate);

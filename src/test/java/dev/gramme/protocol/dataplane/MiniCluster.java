@@ -82,6 +82,9 @@ public final class MiniCluster {
     public boolean doubled;
     /** Nodes whose writes neither become durable nor fail. */
     public Predicate<NodeId> stuckDisk = node -> false;
+    /** Nodes whose time no majority has confirmed. */
+    public Predicate<NodeId> unconfirmedTime = node -> false;
+
     /** How long writes take to become durable. */
     public long diskMillis;
 
@@ -421,7 +424,8 @@ public final class MiniCluster {
                 }
             }
             Delivery next = queue.remove();
-            Now now = new Now(nanos, wallMillis());
+            Now.Trust trust = unconfirmedTime.test(next.at()) ? Now.Trust.UNCONFIRMED : Now.Trust.CONFIRMED;
+            Now now = new Now(nanos, wallMillis(), wallMillis(), trust);
             for (DataEffect effect : planes.get(next.at()).handle(next.event(), now)) {
                 carryOut(next.at(), effect);
             }

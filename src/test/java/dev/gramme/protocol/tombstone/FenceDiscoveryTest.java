@@ -190,4 +190,20 @@ class FenceDiscoveryTest {
         assertTrue(joiningNode.purge.knowsFences());
         assertTrue(joiningNode.fences.fence(P).isAtLeast(PurgeFence.of(9)));
     }
+
+    @Test
+    void a_sign_of_a_missed_purge_ends_the_wait_between_questions() {
+        PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
+        member.down.addAll(List.of(B, C));
+        member.pass(10_000);
+        member.down.clear();
+        store.sent.clear();
+        member.pass(10);
+        assertEquals(List.of(), store.sent);
+
+        member.purge.askForFencesNow();
+        member.pass(10);
+
+        assertEquals(2, store.sent.size(), "questions to the other owners");
+    }
 }

@@ -15,13 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
-import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.Content;
-import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.model.version.Version;
-import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
@@ -77,22 +71,6 @@ class PurgeRoundsTest {
         PurgeFixture.Node leader = fixture.node(A, Topologies.settled(ring(64, A)));
         leader.pass(1_000);
         assertEquals(PurgeRounds.MAX_ROUNDS, store.records.size(), "promises on their way to the disk");
-    }
-
-    @Test
-    void a_key_that_was_deleted_lately_is_purged_without_reading_all_data() {
-        fixture.limits = PurgeLimits.DEFAULT.withAge(1_000);
-        store.page = new PurgeStore.Page(List.of(), 0, false, null);
-        PurgeFixture.Node leader = fixture.node(A, Topologies.settled(ring(64, A)));
-        Version delete = new Version(new Dot(1, 1), 0, Content.delete());
-        VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, delete);
-        leader.purge.written(List.of(new Mutation.SetState(7, KEY, state)), leader.event());
-        leader.pass(1_500);
-        assertEquals(List.of(), store.records);
-
-        leader.pass(100);
-
-        assertEquals(7, store.records.getFirst().getFirst().partition());
     }
 
     @Test

@@ -116,11 +116,6 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis) {
-        return new Page(keys.stream().map(key -> new KeyDigest(key, 3)).toList(), 0, false, null);
-    }
-
-    @Override
     public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
         return true;
     }
