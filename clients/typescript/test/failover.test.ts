@@ -87,6 +87,27 @@ test("the copies of a hedged write have the same times, by the cluster's clock",
   assert.deepEqual([deadline, second[0], second[1], Number(second[2]) > hedge], [hedge, first, hedge, true]);
 });
 
+test("the node that has won hears of a hedge that stays silent or hangs up", async (t) => {
+  for (const fate of [silent, hangingUp]) {
+    const { owner, given, bucket } = await discover(t);
+    owner.handler = (first) => {
+      owner.handler = silent;
+      given.handler = (hedge, request) => {
+        fate(hedge, request);
+        first.writeHead(204).end();
+      };
+    };
+    await bucket.put("k", 1);
+    const copies = () => owner.requests.filter(({ method }) => method !== "GET").map(({ headers }) => headers);
+    await until(() => copies().length === 2);
+    const [first, reminder] = copies();
+    const [began, hedge, deadline] = `${reminder?.["gramme-attempt"]}`.split(" ");
+    assert.equal(reminder?.["idempotency-key"], first?.["idempotency-key"]);
+    assert.equal(first?.["gramme-attempt"], `${began} ${hedge} ${hedge}`);
+    assert.ok(Number(deadline) > Number(hedge));
+  }
+});
+
 test("a write is not hedged while older members would accept a late copy", async (t) => {
   const { owner, bucket, attempts } = await discover(t, { hedging: false });
   const stop = new AbortController();

@@ -28,12 +28,14 @@ export class Attempts {
   readonly #deadlineMillis: number;
   readonly #hedgeDelayMillis: number;
   /** By node: the oldest attempt, and its hedges. */
-  readonly #inFlight = new Map<string, Exchange & { sentMillis: number }>();
+  readonly #inFlight = new Map<string, Exchange & { sentMillis: number; isFirst: boolean }>();
   readonly #askedInRound = new Set<string>();
   #times: AttemptTimes | undefined;
   #rounds = 0;
   #retryAfterMillis = 0;
+  #copies = 0;
   #mayHaveActed = false;
+  #isResendStored = false;
   #last = Answer.none("", false, "the timeout passed before the request was sent");
   /** A success or a refusal. No further copy is sent then, but one that is in flight may still do better. */
   #verdict: Answer | undefined;
@@ -64,14 +66,16 @@ export class Attempts {
       while (this.#inFlight.size > 0) {
         const answer = await this.#nextAnswer();
         this.#judgeNodes(answer);
+        this.#isResendStored ||= answer.isSuccess && !this.#inFlight.get(answer.url)?.isFirst;
         this.#inFlight.delete(answer.url);
         if (answer.isSuccess) this.#verdict = answer;
         else this.#failed(answer);
         if (this.#inFlight.size > 0 && (await this.#isDecisive(answer))) break;
         if (this.#inFlight.size === 0 && !this.#verdict) await this.#retry();
       }
-      if (this.#verdict?.isSuccess) return this.#verdict;
-      throw await this.#error();
+      if (!this.#verdict?.isSuccess) throw await this.#error();
+      this.#remind(this.#verdict.url);
+      return this.#verdict;
     } finally {
       for (const exchange of this.#inFlight.values()) exchange.cancel();
     }
@@ -99,7 +103,18 @@ export class Attempts {
       answer: this.request.operation ? answer.then(onlyResult) : answer,
       cancel,
       sentMillis: performance.now(),
+      isFirst: this.#copies++ === 0,
     });
+  }
+
+  /**
+   * A key remembers a write for longer once it has seen a second attempt. If the first has won and a hedge may have
+   * been stored elsewhere, the winner gets one, so that the hedge is recognised whenever it turns up.
+   */
+  #remind(winner: string): void {
+    if (!this.#times || this.#isResendStored || (this.#inFlight.size === 0 && !this.#mayHaveActed)) return;
+    const patienceMillis = PATIENCE * this.#timeoutMillis;
+    this.nodes.send(winner, this.#copy(patienceMillis), this.authorization, patienceMillis);
   }
 
   #copy(patienceMillis: number): HttpRequest {
