@@ -84,6 +84,8 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("transaction", "strong", "outbox"));
         rules.add(stateMachineUses("backup.snapshot", "transaction", "replica", "index"));
         rules.add(stateMachineUses("index", "outbox"));
+        rules.add(stateMachineUses("paging", "index"));
+        rules.add(stateMachineUses("query", "paging", "index", "table"));
         rules.add(stateMachineUses("changes", "outbox"));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));
         rules.add(stateMachineUses("strong", "coordinator", "replica"));

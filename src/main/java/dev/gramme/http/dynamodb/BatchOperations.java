@@ -20,6 +20,7 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.query.StoredTable;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.ArrayDeque;
@@ -244,7 +245,7 @@ class BatchOperations implements Operations {
     private static Found found(Call call, StoredTable stored, Bytes json, Projection projection) {
         Reservation decoded = call.memoryForReads().part();
         try {
-            StoredTable.reserveToDecode(Stream.of(json), decoded);
+            BodyMemory.require(decoded, StoredTable.bytesToDecode(Stream.of(json)));
             Item item = stored.table().itemIn(json);
             return item == null ? new Found(0, null) : new Found(item.itemBytes(), call.shown(projection.of(item)));
         } finally {

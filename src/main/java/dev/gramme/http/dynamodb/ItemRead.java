@@ -3,6 +3,7 @@ package dev.gramme.http.dynamodb;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.table.Item;
+import dev.gramme.protocol.query.StoredTable;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,21 +1,15 @@
 package dev.gramme.http.dynamodb;
 
 import dev.gramme.http.BodyMemory;
-import dev.gramme.http.ProblemException;
 import dev.gramme.http.dynamodb.request.Call;
-import dev.gramme.http.listing.KeyListing;
-import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.listing.Readings;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.item.ItemCall;
 import dev.gramme.model.item.ItemResult;
 import dev.gramme.model.item.ItemStep;
 import dev.gramme.model.item.ItemWrite;
-import dev.gramme.model.item.MergedItemWrite;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.KeyRange;
-import dev.gramme.model.request.ListCommand;
-import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
@@ -23,6 +17,9 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.paging.Reading;
+import dev.gramme.protocol.query.StoredTable;
+import dev.gramme.protocol.query.TableReader;
 import dev.gramme.protocol.table.ItemRouting;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -31,14 +28,10 @@ import jakarta.inject.Singleton;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Reads, lists and writes the items of tables through the node's coordinator, for all operations of DynamoDB's API
  * except transactions.
- *
- * <p>If a read of an always-writable table need not be consistent, it asks a majority first, and settles for any one
- * node if that fails.
  *
  * <p>A write may take several gets and puts, for example a read to test its condition and then a put. {@link ItemCall}
  * decides them without doing I/O: each {@link ItemStep} is a get, a put or the result, and this class executes it and
@@ -51,70 +44,38 @@ class ItemStore {
     private static final int UNCOUNTED_BYTES = 64 << 10;
 
     private final RequestCoordinator coordinator;
+    private final Readings readings;
     private final RingAdmin ring;
     private final RecentEntries recentEntries;
 
     ItemStore(RequestCoordinator coordinator, RingAdmin ring) {
         this.coordinator = coordinator;
+        this.readings = new Readings(coordinator);
         this.ring = ring;
         this.recentEntries = new RecentEntries(coordinator::nanoTime);
     }
 
-    RecentEntries recentEntries() {
-        return recentEntries;
+    TableReader readerOf(StoredTable stored) {
+        return new TableReader(stored, ring::view, coordinator::nanoTime, recentEntries);
+    }
+
+    <T> Uni<T> carryOut(Reading<T> reading) {
+        return readings.run(reading);
     }
 
     /** @param memory is charged for the item, both stored and decoded */
     Uni<Optional<Item>> get(StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
-        return read(stored, key, isConsistent, memory).map(json -> {
-            StoredTable.reserveToDecode(Stream.of(json), memory);
-            return Optional.ofNullable(stored.table().itemIn(json));
-        });
+        return carryOut(readerOf(stored).get(key, isConsistent, memory));
     }
 
     /** Returns the stored JSON of an item; empty if there is none. */
     Uni<Bytes> read(StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
-        return ask(stored, key, isConsistent, memory)
-                .map(outcome -> ItemCall.readOf(outcome).latestValue());
-    }
-
-    private Uni<GetOutcome> ask(StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
-        if (isConsistent || !stored.table().isAlwaysWritable()) {
-            return coordinator.get(new GetCommand(key, consistent(stored), memory));
-        }
-        return coordinator
-                .get(new GetCommand(key, inSite(MergedItemWrite.MAJORITY), memory))
-                .chain(outcome -> outcome instanceof GetOutcome.Read || outcome.equals(GetOutcome.NO_MEMORY)
-                        ? Uni.createFrom().item(outcome)
-                        : coordinator.get(new GetCommand(key, MergedItemWrite.ANY_NODE, memory)));
-    }
-
-    private RequestOptions consistent(StoredTable stored) {
-        return ItemRouting.consistent(stored.table(), ring.view());
+        return carryOut(readerOf(stored).read(key, isConsistent, memory));
     }
 
     /** In a cluster that spans data centres, replaces the default quorum by a majority of this data centre's owners. */
     private RequestOptions inSite(RequestOptions options) {
         return ItemRouting.inSite(options, ring.view());
-    }
-
-    /** Reads a page of a listing, with the same fallback as a read. */
-    Uni<KeyListing> list(StoredTable stored, ListPosition from, boolean isConsistent, Reservation memory) {
-        if (isConsistent || !stored.table().isAlwaysWritable()) {
-            return new KeyListing(coordinator, from.with(consistent(stored)), memory).read();
-        }
-        return new KeyListing(coordinator, from.with(inSite(from.options())), memory)
-                .read()
-                .onFailure(failure -> failure instanceof ProblemException && !BodyMemory.isExhausted(failure))
-                .recoverWithUni(() -> new KeyListing(coordinator, from.with(MergedItemWrite.ANY_NODE), memory).read());
-    }
-
-    /** Reads a consistent page of one partition key's items, in the order of an attribute. */
-    Uni<ListOutcome> listSorted(StoredTable stored, String attribute, KeyRange range, int limit, Reservation memory) {
-        int partition = range.firstPartition(stored.partitions());
-        return coordinator.list(new ListCommand.Sorted(
-                new ListCommand.Keys(partition, range, limit, /* values= */ true, consistent(stored), memory),
-                attribute));
     }
 
     /** Carries out a client's write. A client without the read permission learns only whether it has failed. */

@@ -5,49 +5,28 @@ import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Expressions;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.listing.IndexBuilds;
-import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.expression.Condition;
-import dev.gramme.model.expression.Interval;
 import dev.gramme.model.expression.KeyCondition;
-import dev.gramme.model.request.KeyRange;
-import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Reservation;
-import dev.gramme.model.ring.FullName;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
-import dev.gramme.model.table.ItemPositions;
 import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
-import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.query.ItemPage;
+import dev.gramme.protocol.query.StoredTable;
+import dev.gramme.protocol.query.Walk;
+import dev.gramme.protocol.query.Walks;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * DynamoDB's Query and Scan. This class validates a request and chooses the {@link Walk} from which a {@link Page}
- * builds the answer:
- *
- * <ul>
- *   <li>{@link TableWalk} for the table itself, and for a consistent scan of a local index;
- *   <li>{@link LocalIndexWalk} for a consistent query of a local index;
- *   <li>{@link IndexWalk} for all other reads of an index.
- * </ul>
- *
- * <p>In the store, an item's partition key ({@code hash}) is a key, and its sort key ({@code range}) names a record
- * beneath that key. A local index has the table's partition key, and a global one has its own.
- */
+/** DynamoDB's Query and Scan. This class validates a request, and an {@link ItemPage} reads its items. */
 @Singleton
 class PageOperations implements Operations {
     private static final int MAX_SEGMENTS = 1_000_000;
@@ -104,55 +83,12 @@ class PageOperations implements Operations {
         if (index != null) {
             asked.checkFilterOfQuery(index);
         }
-        List<Supplier<Walk>> walks = new ArrayList<>();
         for (KeyCondition condition : conditions) {
             // Permissions may be limited to some partition keys. A global index spans all of them, so it needs the
             // permission for the whole table (null).
             call.require(Permission.READ, table.name(), index != null && index.isGlobal() ? null : condition.hash());
-            Item start = asked.start() instanceof Item last && condition.holdsFor(last) ? last : null;
-            if (condition.range().isEmpty()) {
-                continue;
-            }
-            if (index == null) {
-                walks.add(() -> collection(stored, condition, start, backwards, asked.isConsistent()));
-            } else if (asked.isConsistent()) {
-                walks.add(() -> sorted(stored, condition, start, backwards));
-            } else {
-                walks.add(() -> new IndexWalk(
-                        items,
-                        stored,
-                        index,
-                        firstEntry(stored, index, condition, start, backwards),
-                        condition::holdsFor,
-                        asked.needsMoreThan(index)));
-            }
         }
-        Page page = new Page(call, asked, table, index, new ChainedWalk(walks), isLastKey);
-        return index == null ? page.read() : whenBuilt(stored, index, page);
-    }
-
-    private static ListPosition firstEntry(
-            StoredTable stored, TableIndex index, KeyCondition condition, @Nullable Item start, boolean backwards) {
-        KeyRange all = KeyRanges.ofEntries(stored, index, condition, backwards);
-        return first(
-                start == null
-                        ? all
-                        : all.behind(Objects.requireNonNull(stored.entryOf(start, index))
-                                .fullName()),
-                stored);
-    }
-
-    /** Walks the items that a condition selects in a local index, consistently. */
-    Walk sorted(StoredTable stored, KeyCondition condition, @Nullable Item start, boolean backwards) {
-        String attribute = condition.key().names().getLast();
-        Function<Item, @Nullable FullName> positionOf =
-                item -> ItemPositions.of(stored.table().nameOf(item), item, attribute);
-        KeyRange all = KeyRanges.ofPositions(stored, condition, backwards);
-        KeyRange range = start == null ? all : all.behind(Objects.requireNonNull(positionOf.apply(start)));
-        KeyCondition whole = new KeyCondition(stored.table().key(), condition.hashes(), Interval.ALL);
-        Supplier<Walk> scan =
-                () -> collection(stored, whole, /* start= */ null, /* backwards= */ false, /* isConsistent= */ true);
-        return new LocalIndexWalk(items, stored, attribute, range, rest -> new SortingWalk(scan, positionOf, rest));
+        return read(call, stored, asked, index, walks -> walks.query(conditions, asked.start(), backwards), isLastKey);
     }
 
     private static void checkFilter(PageParameters asked, KeySchema key, String parameter) {
@@ -167,48 +103,30 @@ class PageOperations implements Operations {
                 });
     }
 
-    /** Yields the item with this key, if there is one. */
-    private Walk only(StoredTable stored, Key key, boolean isConsistent) {
-        return new Walk() {
-            @Override
-            public Uni<Stream<Item>> next(int wanted, Reservation memory) {
-                return items.get(stored, key, isConsistent, memory).map(Optional::stream);
-            }
-
-            @Override
-            public boolean isOver() {
-                return true;
-            }
-        };
-    }
-
-    /** Walks the items of one partition key, which DynamoDB calls an item collection. */
-    private Walk collection(
-            StoredTable stored, KeyCondition condition, @Nullable Item start, boolean backwards, boolean isConsistent) {
-        Item named = condition.constants();
-        if (stored.table().key().isIn(named)) {
-            return start == null ? only(stored, stored.keyOf(named), isConsistent) : new ChainedWalk(List.of());
-        }
-        KeyRange all = KeyRanges.ofItems(stored, condition, backwards);
-        return new TableWalk(
-                items,
-                stored,
-                first(start == null ? all : all.behind(stored.table().nameOf(start)), stored),
-                isConsistent);
-    }
-
-    private static ListPosition first(KeyRange range, StoredTable stored) {
-        return ListPosition.first(range, Page.MAX_STEP, true, RequestOptions.DEFAULT, stored.partitions());
+    private Uni<ObjectNode> read(
+            Call call,
+            StoredTable stored,
+            PageParameters asked,
+            @Nullable TableIndex index,
+            Function<Walks, Walk> choice,
+            Predicate<Item> isLastKey) {
+        boolean needsItems = index != null && asked.needsMoreThan(index);
+        Walk walk = choice.apply(new Walks(items.readerOf(stored), index, asked.isConsistent(), needsItems));
+        PageAnswer answer = new PageAnswer(call, asked, stored.table(), index);
+        ItemPage page = new ItemPage(stored.table(), index, walk, asked.filter(), asked.limit(), answer);
+        Uni<ObjectNode> json =
+                items.carryOut(page.read(call.memoryForReads())).map(full -> answer.json(full, isLastKey));
+        return index == null ? json : whenBuilt(stored, index, json);
     }
 
     /** Reads the page if the index has been built in all partitions, and otherwise fails. It does not wait for that. */
-    private Uni<ObjectNode> whenBuilt(StoredTable stored, TableIndex index, Page page) {
+    private Uni<ObjectNode> whenBuilt(StoredTable stored, TableIndex index, Uni<ObjectNode> page) {
         return builds.partitionsDone(stored.bucket().bucket(), stored.inBucket(index))
                 .chain(done -> {
                     if (done < stored.partitions()) {
                         throw Refusal.invalid("Cannot read from backfilling global secondary index: " + index.name());
                     }
-                    return page.read();
+                    return page;
                 });
     }
 
@@ -225,29 +143,7 @@ class PageOperations implements Operations {
         call.require(Permission.READ, stored.table().name(), null);
         TableIndex index = asked.indexIn(stored.table());
         asked.paths().forEach(path -> path.checkAgainst(stored.table()));
-        // The entries of a local index may lag, so a consistent scan takes the items of the table that belong to it.
-        TableIndex listed = asked.isConsistent() ? null : index;
-        String bucket = listed == null
-                ? stored.bucket().bucket()
-                : Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(listed));
-        ListPosition position =
-                first(KeyRange.all(bucket).in(stored.bucket()), stored).part(segment, segments);
-        Item start = asked.start();
-        if (start != null) {
-            Key last = listed == null ? stored.keyOf(start) : Objects.requireNonNull(stored.entryOf(start, listed));
-            int partition = last.token().partition(stored.partitions());
-            if (!position.isYetToList(partition, last.fullName())) {
-                throw Refusal.invalid(
-                        "The provided starting key is invalid: Invalid ExclusiveStartKey. Please use ExclusiveStartKey with correct Segment. TotalSegments: "
-                                + segments + " Segment: " + segment);
-            }
-            position = position.behind(partition, last.fullName());
-        }
-        Walk walk = listed == null
-                ? new TableWalk(items, stored, position, asked.isConsistent())
-                : new IndexWalk(items, stored, listed, position, item -> true, asked.needsMoreThan(listed));
-        Page page = new Page(call, asked, stored.table(), index, walk, last -> false);
-        return index == null ? page.read() : whenBuilt(stored, index, page);
+        return read(call, stored, asked, index, walks -> walks.scan(segment, segments, asked.start()), last -> false);
     }
 
     private static void checkSegment(Input input, int segment, int segments) {

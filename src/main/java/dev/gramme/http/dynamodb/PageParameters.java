@@ -13,6 +13,7 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
 import dev.gramme.model.table.WireItems;
+import dev.gramme.protocol.query.ItemPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,7 +161,7 @@ record PageParameters(
             checkGlobal(index);
         }
         if (start != null) {
-            if (!start.attributes().keySet().equals(Page.keyNames(table, index))
+            if (!start.attributes().keySet().equals(ItemPage.keyNames(table, index))
                     || !table.key().isIn(start)
                     || (index != null && !index.contains(start))) {
                 throw Refusal.invalid(

@@ -9,6 +9,7 @@ import dev.gramme.http.dynamodb.request.WriteParameters;
 import dev.gramme.model.item.ItemCall;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.protocol.query.StoredTable;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;

@@ -16,6 +16,7 @@ import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.TableIndex;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.query.StoredTable;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;

@@ -16,6 +16,7 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.table.WireItems;
+import dev.gramme.protocol.query.StoredTable;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -5,6 +5,7 @@ import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
+import dev.gramme.protocol.query.StoredTable;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

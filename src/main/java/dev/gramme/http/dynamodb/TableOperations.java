@@ -14,6 +14,7 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
+import dev.gramme.protocol.query.StoredTable;
 import dev.gramme.runtime.beans.Changes;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;

@@ -18,6 +18,7 @@ import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.query.StoredTable;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;

@@ -23,6 +23,7 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.query.StoredTable;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.runtime.beans.TransactionCoordinator;
 import io.smallrye.mutiny.Uni;
@@ -328,7 +329,7 @@ class TransactOperations implements Operations {
                 .map(each -> Objects.requireNonNull(((PutOutcome.Written) each).asRead())
                         .latestValue())
                 .toList();
-        StoredTable.reserveToDecode(found.stream(), call.memoryForReads());
+        call.memoryForReads().require(StoredTable.bytesToDecode(found.stream()));
         long bytes = 0;
         for (int i = 0; i < reads.size(); i++) {
             ItemRead read = reads.get(i);

@@ -1,4 +1,4 @@
-/** Walks through the keys of a bucket or an index, page by page, for all front ends. */
+/** What the front ends share for listings. The paging of keys is in {@code protocol.paging}. */
 @NullMarked
 package dev.gramme.http.listing;
 

@@ -12,10 +12,13 @@ package dev.gramme.model.request;
 public final class ReadWindow {
     public static final long MAX_BYTES = 4 << 20;
 
+    /** A page ends early when its values have this size. */
+    public static final int PAGE_BYTES = 1 << 20;
+
     private static final int FIRST_READS = 4;
 
     /** A page that is almost full, and one window. */
-    private static final long MAX_PAGE_BYTES = (1 << 20) + MAX_BYTES;
+    private static final long MAX_PAGE_BYTES = PAGE_BYTES + MAX_BYTES;
 
     /** 0 before the first read has ended. */
     private long largestBytes;

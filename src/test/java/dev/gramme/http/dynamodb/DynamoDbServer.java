@@ -22,6 +22,7 @@ import dev.gramme.model.access.SecretText;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
+import dev.gramme.protocol.query.StoredTable;
 import dev.gramme.runtime.InProcessNode;
 import dev.gramme.runtime.ServingNode;
 import dev.gramme.runtime.beans.AccessKeys;

@@ -4,17 +4,21 @@ import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
 import static dev.gramme.http.dynamodb.TableSpec.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.listing.Readings;
 import dev.gramme.model.expression.Interval;
 import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.item.ItemWrites;
 import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
-import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.table.TableIndex;
 import dev.gramme.model.table.Value;
+import dev.gramme.protocol.query.StoredTable;
+import dev.gramme.protocol.query.TableReader;
+import dev.gramme.protocol.query.Walk;
+import dev.gramme.protocol.query.Walks;
+import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,14 +197,13 @@ class SecondaryIndexesTest {
         StoredTable stored = dynamo.stored("shop");
         TableIndex index = stored.table().index("byCity");
         KeyCondition inUlm = new KeyCondition(index.key(), List.of(new Value.Text("Ulm")), Interval.ALL);
-        ListPosition first = ListPosition.first(
-                KeyRanges.ofEntries(stored, index, inUlm, false), 9, true, RequestOptions.DEFAULT, stored.partitions());
         ItemStore otherNode =
                 new ItemStore(dynamo.node().coordinator(), dynamo.node().ring());
 
-        eventually(() -> assertThat(
-                        DynamoDbServer.await(new IndexWalk(otherNode, stored, index, first, any -> true, false)
-                                .next(9, Reservation.UNCOUNTED)))
+        Walks walks = new Walks(otherNode.readerOf(stored), index, false, false);
+
+        eventually(() -> assertThat(DynamoDbServer.await(otherNode.carryOut(
+                        walks.query(List.of(inUlm), null, false).next(9, Reservation.UNCOUNTED))))
                 .singleElement()
                 .satisfies(item -> assertThat(item.attributes()).containsOnlyKeys("id", "nr", "city", "a")));
         dynamo.send("DeleteItem", "{TableName:'shop', Key:{id:{S:'eve'}, nr:{N:'1'}}}")
@@ -226,20 +229,21 @@ class SecondaryIndexesTest {
     void the_node_sorts_a_local_index_itself_if_the_owners_cannot() {
         fill(TableKind.STRONG);
         StoredTable stored = dynamo.stored("shop");
-        ItemStore items = new ItemStore(
-                dynamo.node().coordinator(), dynamo.node().ring()) {
-            @Override
-            Uni<ListOutcome> listSorted(StoredTable table, String by, KeyRange range, int limit, Reservation memory) {
-                return Uni.createFrom().item(new ListOutcome.Failed(Failure.UNAVAILABLE, "an older version"));
-            }
-        };
+        RequestCoordinator node = dynamo.node().coordinator();
+        TableReader items = new ItemStore(node, dynamo.node().ring()).readerOf(stored);
+        Readings withOlderOwners = new Readings(
+                node::get,
+                command -> command instanceof ListCommand.Sorted
+                        ? Uni.createFrom().item(new ListOutcome.Failed(Failure.UNAVAILABLE, "an older version"))
+                        : node.list(command));
         KeyCondition ofAnn =
                 new KeyCondition(stored.table().index("byCode").key(), List.of(new Value.Text("ann")), Interval.ALL);
-        Walk walk = new PageOperations(null, items, null).sorted(stored, ofAnn, null, false);
+        Walk walk = new Walks(items, stored.table().index("byCode"), true, false).query(List.of(ofAnn), null, false);
 
         List<Value> numbers = new ArrayList<>();
         while (!walk.isOver()) {
-            DynamoDbServer.await(walk.next(1, Reservation.UNCOUNTED)).forEach(item -> numbers.add(item.get("nr")));
+            DynamoDbServer.await(withOlderOwners.run(walk.next(1, Reservation.UNCOUNTED)))
+                    .forEach(item -> numbers.add(item.get("nr")));
         }
 
         assertThat(numbers).containsExactly(ItemWrites.number(2), ItemWrites.number(1));

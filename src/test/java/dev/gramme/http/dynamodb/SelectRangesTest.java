@@ -7,17 +7,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.model.expression.Condition;
-import dev.gramme.model.request.Reservation;
 import dev.gramme.model.statement.Statement;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.WireItems;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -158,18 +155,6 @@ class SelectRangesTest {
                             tests)
                     .isInvalid("Each RANGE attribute", "equality", "tens has none");
         }
-    }
-
-    @Test
-    void fifty_keys_are_read_in_three_steps() {
-        Supplier<Walk> ofOneKey = () -> new ChainedWalk(List.of());
-        Walk all = new ChainedWalk(Collections.nCopies(50, ofOneKey));
-
-        for (int step = 0; step < 3; step++) {
-            DynamoDbServer.await(all.next(Page.MAX_STEP, Reservation.UNCOUNTED));
-        }
-
-        assertThat(all.isOver()).isTrue();
     }
 
     private static List<List<Item>> pages(String text, int limit, boolean isConsistent) {

@@ -9,6 +9,7 @@ import dev.gramme.it.harness.DynamoDb;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Value;
+import dev.gramme.protocol.query.StoredTable;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;

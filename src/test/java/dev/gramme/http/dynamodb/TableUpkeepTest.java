@@ -26,6 +26,7 @@ import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.query.StoredTable;
 import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import java.util.List;

@@ -3,8 +3,7 @@ package dev.gramme.http.rest.bucket;
 import dev.gramme.http.NewStreams;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
-import dev.gramme.http.listing.KeyListing;
-import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.listing.Readings;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
@@ -13,6 +12,8 @@ import dev.gramme.model.request.Reservation;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.catalogue.CatalogueReplica;
+import dev.gramme.protocol.paging.KeyListing;
+import dev.gramme.protocol.paging.ListPosition;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.Changes;
@@ -138,7 +139,8 @@ public final class StrongBuckets {
     }
 
     private Uni<Void> refuseUnlessEmpty(ListPosition from) {
-        return new KeyListing(coordinator, from, Reservation.UNCOUNTED).read().chain(page -> {
+        KeyListing listing = new KeyListing(coordinator::nanoTime, from, Reservation.UNCOUNTED);
+        return new Readings(coordinator).run(listing.read()).chain(page -> {
             if (!page.entries().isEmpty()) {
                 String bucket = from.range().bucket();
                 throw ProblemKind.BUCKET_REFUSED.failed(

@@ -1,7 +1,6 @@
 package dev.gramme.http.rest.listing;
 
 import dev.gramme.http.ProblemKind;
-import dev.gramme.http.listing.ListPosition;
 import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.http.rest.ValueForm;
@@ -11,6 +10,8 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.index.IndexQuery;
+import dev.gramme.protocol.paging.IndexListing;
+import dev.gramme.protocol.paging.ListPosition;
 import dev.gramme.runtime.beans.QuorumLimit;
 import java.util.Base64;
 import java.util.List;
@@ -115,9 +116,8 @@ record IndexParameters(
         }
     }
 
-    /** Whether to read each value that the index finds. One that has changed and no longer matches is then left out. */
-    boolean withValues() {
-        return values != ValueForm.NONE;
+    IndexListing.Request request() {
+        return new IndexListing.Request(query, after, limit, values != ValueForm.NONE, options);
     }
 
     /** Returns the query of the page that begins behind this position. */

@@ -14,8 +14,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.listing.IndexBuilds;
-import dev.gramme.http.listing.KeyListing;
-import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.listing.Readings;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.JsonWeight;
@@ -29,6 +28,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
+import dev.gramme.protocol.paging.IndexListing;
+import dev.gramme.protocol.paging.KeyListing;
+import dev.gramme.protocol.paging.ListPosition;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
@@ -51,6 +53,7 @@ public final class KeyListings {
     private static final String LINES = "application/x-ndjson";
 
     private final RequestCoordinator coordinator;
+    private final Readings readings;
     private final Buckets buckets;
     private final IndexBuilds builds;
     private final VectorClocks contexts;
@@ -63,6 +66,7 @@ public final class KeyListings {
             VectorClocks contexts,
             RestLimits limits) {
         this.coordinator = coordinator;
+        this.readings = new Readings(coordinator);
         this.buckets = buckets;
         this.builds = builds;
         this.contexts = contexts;
@@ -81,11 +85,11 @@ public final class KeyListings {
         Client.check(http, bucket, query.position().range().prefix(), Permission.READ);
         return query.parts() > 0
                 ? Uni.createFrom().item(parts(http, query, Math.min(query.parts(), partitions)))
-                : new KeyListing(
-                                coordinator,
-                                query.position(),
-                                BodyMemory.of(http).forReads())
-                        .read()
+                : readings.run(new KeyListing(
+                                        coordinator::nanoTime,
+                                        query.position(),
+                                        BodyMemory.of(http).forReads())
+                                .read())
                         .map(listing -> page(http, query, listing));
     }
 
@@ -96,8 +100,12 @@ public final class KeyListings {
                 String.valueOf(http.request().query()), buckets.properties(bucket), buckets.quorumLimit());
         return builds.partitionsDone(bucket, asked.query().index())
                 .invoke(done -> refuseUnlessBuilt(asked.query().index(), done))
-                .chain(() -> new IndexListing(coordinator, BodyMemory.of(http).forReads(), buckets.partitions(), asked)
-                        .read())
+                .chain(() -> readings.run(new IndexListing(
+                                coordinator::nanoTime,
+                                BodyMemory.of(http).forReads(),
+                                buckets.partitions(),
+                                asked.request())
+                        .read()))
                 .map(listing -> {
                     Bytes position = listing.position();
                     String link = position == null

@@ -1,12 +1,12 @@
 package dev.gramme.http.rest.listing;
 
 import dev.gramme.http.ProblemKind;
-import dev.gramme.http.listing.ListPosition;
 import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.paging.ListPosition;
 import dev.gramme.runtime.beans.Buckets;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +49,11 @@ record ListQuery(ListPosition position, int parts, boolean asJson) {
             boolean asJson = cursor.startsWith(JSON_CURSOR);
             ListPosition position = ListPosition.decode(
                     cursor.substring(asJson ? JSON_CURSOR.length() : 0), bucket, buckets.partitions());
+            if (position == null) {
+                throw ProblemKind.BAD_PARAMETER.exception(
+                        "this cursor does not belong to the bucket " + bucket + ", or a part of it is missing",
+                        "Follow the next link of a listing unchanged, or begin again without a cursor.");
+            }
             if (key != null
                     && !(position.range().isOfOneKey()
                             && position.range().prefix().equals(key))) {

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ListedKeyReads {
     private static final int MAX_IN_FLIGHT = 16;
-    /** The page ends early when its values have this size. */
-    private static final int MAX_VALUE_BYTES = 1 << 20;
 
     private final KeyPage page;
     private final boolean withValues;
@@ -123,7 +121,7 @@ final class ListedKeyReads {
     private boolean isMoreWanted(EventContext event) {
         return failure == null
                 && next < end
-                && (next == 0 || (valueBytes < MAX_VALUE_BYTES && event.nanos() < untilNanos));
+                && (next == 0 || (valueBytes < ReadWindow.PAGE_BYTES && event.nanos() < untilNanos));
     }
 
     private void ended(int position, GetOutcome outcome) {

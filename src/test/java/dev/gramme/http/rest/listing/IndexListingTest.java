@@ -3,7 +3,7 @@ package dev.gramme.http.rest.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.http.MemoryNode;
-import dev.gramme.http.rest.ValueForm;
+import dev.gramme.http.listing.Readings;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
@@ -14,6 +14,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.index.IndexQuery;
+import dev.gramme.protocol.paging.IndexListing;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -70,20 +71,10 @@ class IndexListingTest {
         List<String> keys = new ArrayList<>();
         Bytes after = null;
         do {
-            IndexListing page = new IndexListing(
-                            node,
-                            Reservation.UNCOUNTED,
-                            node.partitions(),
-                            new IndexParameters(
-                                    query,
-                                    after,
-                                    limit,
-                                    withValues ? ValueForm.SIBLINGS : ValueForm.NONE,
-                                    RequestOptions.DEFAULT,
-                                    ""))
-                    .read()
-                    .await()
-                    .indefinitely();
+            IndexListing.Request asked =
+                    new IndexListing.Request(query, after, limit, withValues, RequestOptions.DEFAULT);
+            IndexListing listing = new IndexListing(node::nanoTime, Reservation.UNCOUNTED, node.partitions(), asked);
+            IndexListing page = new Readings(node).run(listing.read()).await().indefinitely();
             assertThat(page.entries())
                     .hasSizeLessThanOrEqualTo(limit)
                     .allMatch(entry -> (entry.value() != null) == withValues);

@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
-import dev.gramme.http.listing.KeyListing;
-import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.listing.Readings;
 import dev.gramme.http.rest.FixedBuckets;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.ListOutcome;
@@ -18,6 +17,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.paging.KeyListing;
+import dev.gramme.protocol.paging.ListPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -59,8 +60,8 @@ class KeyListingTest {
         List<String> keys = new ArrayList<>();
         ListPosition position = first;
         while (!position.isAtEnd()) {
-            KeyListing page = new KeyListing(node, position, Reservation.UNCOUNTED)
-                    .read()
+            KeyListing page = new Readings(node)
+                    .run(new KeyListing(node::nanoTime, position, Reservation.UNCOUNTED).read())
                     .await()
                     .indefinitely();
             assertTrue(page.entries().size() <= position.limit());
@@ -133,9 +134,10 @@ class KeyListingTest {
     @Test
     void a_listing_that_can_not_begin_says_why() {
         node.nextListEndsAs(new ListOutcome.Failed(Failure.OVERLOADED, "the index is still being built"));
-        KeyListing listing = new KeyListing(node, query("").position(), Reservation.UNCOUNTED);
+        KeyListing listing = new KeyListing(node::nanoTime, query("").position(), Reservation.UNCOUNTED);
         ProblemException failure = assertThrows(
-                ProblemException.class, () -> listing.read().await().indefinitely());
+                ProblemException.class,
+                () -> new Readings(node).run(listing.read()).await().indefinitely());
         assertEquals(503, failure.problem().kind().status());
     }
 }

@@ -1,6 +1,5 @@
-package dev.gramme.http.listing;
+package dev.gramme.protocol.paging;
 
-import dev.gramme.http.ProblemKind;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
@@ -13,6 +12,7 @@ import dev.gramme.protocol.codec.ListCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How far a listing has got, and what it lists. Links contain it as a cursor, so that any node can continue it.
@@ -124,9 +124,9 @@ public record ListPosition(
 
     /**
      * @param partitions Q
-     * @throws dev.gramme.http.ProblemException if this is no cursor of the bucket
+     * @return null if this is no cursor of the bucket
      */
-    public static ListPosition decode(String cursor, String bucket, int partitions) {
+    public static @Nullable ListPosition decode(String cursor, String bucket, int partitions) {
         try {
             byte[] bytes = Base64.getUrlDecoder().decode(cursor);
             int size = bytes.length - CHECKSUM_BYTES;
@@ -138,9 +138,9 @@ public record ListPosition(
                 return position;
             }
         } catch (IllegalArgumentException | MalformedException e) {
-            throw invalid(bucket);
+            return null;
         }
-        throw invalid(bucket);
+        return null;
     }
 
     private static ListPosition read(ByteReader in, String bucket, int partitions) {
@@ -172,11 +172,5 @@ public record ListPosition(
         checksum.update(bucket.getBytes(StandardCharsets.UTF_8));
         checksum.update(bytes, 0, size);
         return (int) checksum.getValue();
-    }
-
-    private static RuntimeException invalid(String bucket) {
-        String detail = "this cursor does not belong to the bucket " + bucket + ", or a part of it is missing";
-        return ProblemKind.BAD_PARAMETER.exception(
-                detail, "Follow the next link of a listing unchanged, or begin again without a cursor.");
     }
 }

@@ -1,6 +1,5 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.protocol.query;
 
-import dev.gramme.http.BodyMemory;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.ListOutcome;
@@ -17,6 +16,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.paging.ReadFailedException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -24,32 +24,30 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table's definition together with the bucket that stores its items, as {@link Tables} finds it. It maps items to
- * their keys in the store, and to their index entries. An entry is a key in an index's hidden bucket, made of the
- * indexed attributes and the item's key.
+ * A table's definition together with the bucket that stores its items. It maps items to their keys in the store, and
+ * to their index entries. An entry is a key in an index's hidden bucket, made of the indexed attributes and the item's
+ * key.
  *
  * @param partitions Q, the number of partitions of the ring
  */
-record StoredTable(Table table, BucketProperties bucket, int partitions) {
+public record StoredTable(Table table, BucketProperties bucket, int partitions) {
     /** Decoding a smaller item takes so little memory that it is not estimated. */
     private static final int UNWEIGHED_BYTES = 16 << 10;
 
-    Key keyOf(Item item) {
+    public Key keyOf(Item item) {
         return Key.of(bucket.bucket(), table.nameOf(item), partitions);
     }
 
-    /**
-     * Reserves the memory to decode these items one at a time.
-     *
-     * @throws dev.gramme.http.ProblemException if there is no room
-     */
+    /** Returns the memory that it takes to decode these items one at a time. */
+    public static long bytesToDecode(Stream<Bytes> items) {
+        return items.filter(json -> json.size() > UNWEIGHED_BYTES)
+                .mapToLong(StoredItems::weight)
+                .max()
+                .orElse(0);
+    }
+
     static void reserveToDecode(Stream<Bytes> items, Reservation memory) {
-        BodyMemory.require(
-                memory,
-                items.filter(json -> json.size() > UNWEIGHED_BYTES)
-                        .mapToLong(StoredItems::weight)
-                        .max()
-                        .orElse(0));
+        ReadFailedException.reserve(memory, bytesToDecode(items));
     }
 
     /** Returns the items of a listing with values. They are decoded when they are taken. */
@@ -62,7 +60,7 @@ record StoredTable(Table table, BucketProperties bucket, int partitions) {
     }
 
     /** Returns the bucket's index that implements an index of the table. */
-    Index inBucket(TableIndex index) {
+    public Index inBucket(TableIndex index) {
         Index known = bucket.indexes().named(index.inBucket().name());
         if (known == null) {
             throw Refusal.invalid("The bucket " + bucket.bucket() + " has lost the index " + index.name()
@@ -72,7 +70,7 @@ record StoredTable(Table table, BucketProperties bucket, int partitions) {
     }
 
     /** Returns the entries that an item has in these indexes of the bucket. */
-    Set<Key> entriesOf(Item item, List<Index> indexes) {
+    public Set<Key> entriesOf(Item item, List<Index> indexes) {
         // Entries are computed from a stored version, so the item is wrapped in one. Its dot and time are dummies,
         // because only the entries' keys are used.
         Version version = new Version(

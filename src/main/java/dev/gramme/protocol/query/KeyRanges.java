@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.protocol.query;
 
 import dev.gramme.model.expression.Interval;
 import dev.gramme.model.expression.KeyCondition;

@@ -1,7 +1,5 @@
-package dev.gramme.http.rest.listing;
+package dev.gramme.protocol.paging;
 
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemReply;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
@@ -16,13 +14,12 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.index.IndexCursor;
 import dev.gramme.protocol.index.IndexQuery;
-import dev.gramme.runtime.beans.RequestCoordinator;
-import io.smallrye.mutiny.Uni;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,22 +34,23 @@ import org.jspecify.annotations.Nullable;
  * earlier if there is no room for a value. The client gets a <i>position</i>, which says where in the index its next
  * page begins.
  */
-final class IndexListing {
+public final class IndexListing {
+    /** @param after the position at which the previous page ended; null for the first page */
+    public record Request(
+            IndexQuery query, @Nullable Bytes after, int limit, boolean withValues, RequestOptions options) {}
+
     private static final int READS_AT_ONCE = 16;
 
-    /** A page ends early when its values have this size. */
-    private static final int MAX_VALUE_BYTES = 1 << 20;
-
-    private final RequestCoordinator coordinator;
+    private final LongSupplier clock;
     private final Reservation memory;
     private final int partitions;
-    private final IndexParameters asked;
+    private final Request asked;
     private final IndexQuery query;
 
     /** Allows few reads at a time at first, and more if the values turn out to be small. */
     private final ReadWindow window = new ReadWindow();
 
-    private final long beganNanos = System.nanoTime();
+    private final long beganNanos;
     private final List<ListOutcome.Entry> found = new ArrayList<>();
     /** The names in {@link #found}, kept only for an index over an array. */
     private final Set<FullName> names = new HashSet<>();
@@ -81,53 +79,53 @@ final class IndexListing {
             Reservation memory) {}
 
     /**
+     * @param clock monotonic, in nanoseconds
      * @param memory is charged for the values
      * @param partitions the number of partitions of the ring
      */
-    IndexListing(RequestCoordinator coordinator, Reservation memory, int partitions, IndexParameters asked) {
+    public IndexListing(LongSupplier clock, Reservation memory, int partitions, Request asked) {
         this.memory = memory;
-        this.coordinator = coordinator;
+        this.clock = clock;
+        this.beganNanos = clock.getAsLong();
         this.partitions = partitions;
         this.asked = asked;
         this.query = asked.query();
         this.cursor = new IndexCursor(query, asked.after());
     }
 
-    List<ListOutcome.Entry> entries() {
+    public List<ListOutcome.Entry> entries() {
         return found;
     }
 
     /** Behind this the next page begins; null on the last page. */
-    @Nullable
-    Bytes position() {
+    public @Nullable Bytes position() {
         return cut != null ? cut : cursor.position();
     }
 
-    /** Reads until the page is full, or half of its time is over. Fails with a {@link ProblemException}. */
-    Uni<IndexListing> read() {
-        long nanos = System.nanoTime() - beganNanos;
+    /** Reads until the page is full, or half of its time is over. Fails with a {@link ReadFailedException}. */
+    public Reading<IndexListing> read() {
+        long nanos = clock.getAsLong() - beganNanos;
         boolean isLate = hasAdvanced
                 && nanos > TimeUnit.MILLISECONDS.toNanos(asked.options().timeoutMillis()) / 2;
         if (cut != null
                 || found.size() >= asked.limit()
-                || valueBytes >= MAX_VALUE_BYTES
+                || valueBytes >= ReadWindow.PAGE_BYTES
                 || isLate
                 || cursor.isAtEnd()) {
-            return Uni.createFrom().item(this);
+            return Reading.of(this);
         }
         // The range of entries that the cursor needs next; null if it still has listed entries to hand out.
         KeyRange range = cursor.wanted();
         RequestOptions left = asked.options().after(nanos);
-        return (range != null ? list(range, left) : readListedValues(left)).chain(this::read);
+        return (range != null ? list(range, left) : readListedValues(left)).chain(done -> read());
     }
 
-    private Uni<?> list(KeyRange range, RequestOptions left) {
-        return coordinator
-                .list(new ListCommand.Keys(
+    private Reading<?> list(KeyRange range, RequestOptions left) {
+        return Reading.list(new ListCommand.Keys(
                         range.firstPartition(partitions), range, asked.limit() - found.size(), false, left))
                 .invoke(outcome -> {
                     if (outcome instanceof ListOutcome.Failed failed) {
-                        throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+                        throw new ReadFailedException(failed.failure(), failed.detail());
                     }
                     ListOutcome.Keys page = (ListOutcome.Keys) outcome;
                     cursor.listed(
@@ -139,9 +137,8 @@ final class IndexListing {
      * Takes listed entries from the cursor, reads their values concurrently where that is needed, and adds them to the
      * page in the order of the index.
      */
-    private Uni<?> readListedValues(RequestOptions left) {
-        Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
-        List<Uni<Candidate>> reads = new ArrayList<>();
+    private Reading<?> readListedValues(RequestOptions left) {
+        ReadAhead<Candidate> reads = new ReadAhead<>(memory);
         while (!cursor.isAtEnd()
                 && cursor.wanted() == null
                 && reads.size() < Math.min(window.size(READS_AT_ONCE), asked.limit() - found.size())) {
@@ -156,22 +153,20 @@ final class IndexListing {
             // The value is read if the client wants it, or if the entry alone can't tell whether it matches.
             if (asked.withValues() || query.mustRead(entry)) {
                 Key key = Key.of(query.bucket(), name, partitions);
-                // All reads but the first are in advance, and share a limited reservation.
-                Reservation part = (reads.isEmpty() ? memory : ahead).part();
-                reads.add(coordinator
-                        .get(new GetCommand(key, left, part))
-                        .map(outcome -> new Candidate(before, entry, key, outcome, part)));
-            } else if (reads.isEmpty()) {
+                reads.add(charged -> {
+                    Reservation part = charged.part();
+                    return Reading.get(new GetCommand(key, left, part))
+                            .map(outcome -> new Candidate(before, entry, key, outcome, part));
+                });
+            } else if (reads.size() == 0) {
                 add(new ListOutcome.Entry(name, null));
             } else {
                 // This entry needs no read, but queues behind those that do, to keep the order of the index.
                 Key key = Key.of(query.bucket(), name, partitions);
-                reads.add(Uni.createFrom().item(new Candidate(before, entry, key, null, Reservation.UNCOUNTED)));
+                reads.addKnown(new Candidate(before, entry, key, null, Reservation.UNCOUNTED));
             }
         }
-        return reads.isEmpty()
-                ? Uni.createFrom().voidItem()
-                : Uni.join().all(reads).andFailFast().invoke(values -> values.forEach(this::take));
+        return reads.results().invoke(values -> values.forEach(this::take));
     }
 
     /**
@@ -186,8 +181,7 @@ final class IndexListing {
                 case GetOutcome.Read read -> take(candidate, read);
                 case GetOutcome.Failed failed
                 when candidate.before != null && failed.equals(GetOutcome.NO_MEMORY) -> cut = candidate.before;
-                case GetOutcome.Failed failed ->
-                    throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+                case GetOutcome.Failed failed -> throw new ReadFailedException(failed.failure(), failed.detail());
             }
         }
         if (valueBytes == bytesBefore) {

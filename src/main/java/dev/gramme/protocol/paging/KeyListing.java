@@ -1,20 +1,18 @@
-package dev.gramme.http.listing;
+package dev.gramme.protocol.paging;
 
-import dev.gramme.http.ProblemReply;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.runtime.beans.RequestCoordinator;
-import io.smallrye.mutiny.Uni;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Collects one page of a listing of a bucket's keys, or of one key's records (its values with sort keys). The
@@ -34,10 +32,7 @@ public final class KeyListing {
     /** Partitions that have yielded nothing are taken to be this many times too few for one key. */
     private static final int ASSUMED_RARITY = 32;
 
-    /** A page ends early when its values have this size. */
-    private static final int MAX_VALUE_BYTES = 1 << 20;
-
-    private final RequestCoordinator coordinator;
+    private final LongSupplier clock;
     private final Reservation memory;
     /** The page ends early after this time, so that the client has it before its deadline. */
     private final long untilNanos;
@@ -61,14 +56,17 @@ public final class KeyListing {
     /** Whether the page must end here, because an entry did not fit or a partition has failed. */
     private boolean isCut;
 
-    /** @param position where to begin */
-    public KeyListing(RequestCoordinator coordinator, ListPosition position, Reservation memory) {
+    /**
+     * @param clock monotonic, in nanoseconds
+     * @param position where to begin
+     */
+    public KeyListing(LongSupplier clock, ListPosition position, Reservation memory) {
         this.memory = memory;
-        this.coordinator = coordinator;
+        this.clock = clock;
         this.position = position;
         this.firstWholePartition = position.partition() + (position.isWithinPartition() ? 1 : 0);
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(position.options().timeoutMillis());
-        this.deadlineNanos = System.nanoTime() + timeoutNanos;
+        this.deadlineNanos = clock.getAsLong() + timeoutNanos;
         this.untilNanos = deadlineNanos - timeoutNanos / 2;
     }
 
@@ -82,12 +80,12 @@ public final class KeyListing {
     }
 
     /** Reads until the page is full, or ends for another reason. */
-    public Uni<KeyListing> read() {
+    public Reading<KeyListing> read() {
         if (isOver()) {
-            return Uni.createFrom().item(this);
+            return Reading.of(this);
         }
         int toSurvey = partitionsToSurvey();
-        return (toSurvey >= MIN_SURVEYED_PARTITIONS ? survey(toSurvey) : listPartitions()).chain(this::read);
+        return (toSurvey >= MIN_SURVEYED_PARTITIONS ? survey(toSurvey) : listPartitions()).chain(done -> read());
     }
 
     /** Returns twice as many partitions as are likely to fill the page; 0 if a survey would not help now. */
@@ -105,37 +103,31 @@ public final class KeyListing {
         return (int) Math.min(2 * likely, Math.min(MAX_SURVEYED_PARTITIONS, position.end() - position.partition()));
     }
 
-    private Uni<?> survey(int partitions) {
+    private Reading<?> survey(int partitions) {
         surveyEnd = position.partition() + partitions;
         atOnce = Math.min(atOnce, entriesLeft());
         // If it comes to nothing, there must be time left to list the partitions one by one.
-        ListCommand.Keys first = pageOf(position.partition(), (untilNanos - System.nanoTime()) / 2, memory);
-        return coordinator
-                .list(new ListCommand.Survey(first, surveyEnd))
+        ListCommand.Keys first = pageOf(position.partition(), (untilNanos - clock.getAsLong()) / 2, memory);
+        return Reading.list(new ListCommand.Survey(first, surveyEnd))
                 .invoke(outcome -> surveyed = outcome instanceof ListOutcome.Survey found ? found.pages() : Map.of());
     }
 
-    private Uni<?> listPartitions() {
+    private Reading<?> listPartitions() {
         int first = position.partition();
         int end = first < surveyEnd ? surveyEnd : position.end();
-        List<Uni<ListOutcome>> asked = new ArrayList<>();
-        // The later partitions are read in advance and may not be needed, so their values share a limited reservation.
-        Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
+        ReadAhead<ListOutcome> asked = new ReadAhead<>(memory);
         int knownEntries = 0;
         int next = first;
         for (; next < end && asked.size() < atOnce && knownEntries < entriesLeft(); next++) {
             if (surveyed.get(next) instanceof ListOutcome.Keys known) {
                 knownEntries += known.entries().size();
             } else {
-                asked.add(coordinator.list(
-                        pageOf(next, deadlineNanos - System.nanoTime(), asked.isEmpty() ? memory : ahead)));
+                int partition = next;
+                asked.add(charged -> Reading.list(pageOf(partition, deadlineNanos - clock.getAsLong(), charged)));
             }
         }
         int reached = next;
-        Uni<List<ListOutcome>> answers = asked.isEmpty()
-                ? Uni.createFrom().item(List.of())
-                : Uni.join().all(asked).andFailFast();
-        return answers.invoke(outcomes -> take(first, reached, outcomes.iterator()));
+        return asked.results().invoke(outcomes -> take(first, reached, outcomes.iterator()));
     }
 
     private ListCommand.Keys pageOf(int partition, long timeoutNanos, Reservation charged) {
@@ -157,8 +149,8 @@ public final class KeyListing {
         return isCut
                 || position.isAtEnd()
                 || entries.size() >= position.limit()
-                || valueBytes >= MAX_VALUE_BYTES
-                || (partitionsRead > 0 && System.nanoTime() - untilNanos > 0);
+                || valueBytes >= ReadWindow.PAGE_BYTES
+                || (partitionsRead > 0 && clock.getAsLong() - untilNanos > 0);
     }
 
     /**
@@ -178,7 +170,7 @@ public final class KeyListing {
                 }
                 case ListOutcome.Failed failed -> {
                     if (partitionsRead == 0) {
-                        throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+                        throw new ReadFailedException(failed.failure(), failed.detail());
                     }
                     // The client gets what there is. If the failure lasts, the next request shows it.
                     isCut = true;
@@ -190,7 +182,8 @@ public final class KeyListing {
             }
         }
         long wanted = Math.min(
-                partitionsFor(entriesLeft(), entries.size()), partitionsFor(MAX_VALUE_BYTES - valueBytes, valueBytes));
+                partitionsFor(entriesLeft(), entries.size()),
+                partitionsFor(ReadWindow.PAGE_BYTES - valueBytes, valueBytes));
         atOnce = (int) Math.max(1, Math.min(MAX_PARTITIONS_AT_ONCE, wanted));
     }
 

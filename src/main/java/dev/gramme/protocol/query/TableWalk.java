@@ -1,9 +1,9 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.protocol.query;
 
-import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.table.Item;
-import io.smallrye.mutiny.Uni;
+import dev.gramme.protocol.paging.ListPosition;
+import dev.gramme.protocol.paging.Reading;
 import java.util.stream.Stream;
 
 /**
@@ -12,21 +12,21 @@ import java.util.stream.Stream;
  * {@link #position} behind them.
  */
 final class TableWalk implements Walk {
-    private final ItemStore items;
+    private final TableReader items;
     private final StoredTable stored;
     private final boolean isConsistent;
     private ListPosition position;
 
-    TableWalk(ItemStore items, StoredTable stored, ListPosition from, boolean isConsistent) {
+    TableWalk(TableReader items, ListPosition from, boolean isConsistent) {
         this.items = items;
-        this.stored = stored;
+        this.stored = items.stored();
         this.position = from;
         this.isConsistent = isConsistent;
     }
 
     @Override
-    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
-        return items.list(stored, position.withPages(wanted, true), isConsistent, memory)
+    public Reading<Stream<Item>> next(int wanted, Reservation memory) {
+        return items.list(position.withPages(wanted, true), isConsistent, memory)
                 .map(listing -> {
                     Stream<Item> found = stored.itemsIn(listing.entries(), memory);
                     position = listing.position();

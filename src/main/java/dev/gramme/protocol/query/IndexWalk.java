@@ -1,7 +1,5 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.protocol.query;
 
-import dev.gramme.http.BodyMemory;
-import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
@@ -9,15 +7,16 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.TableIndex;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.index.Entries;
-import io.smallrye.mutiny.Uni;
-import java.util.ArrayList;
+import dev.gramme.protocol.paging.ListPosition;
+import dev.gramme.protocol.paging.ReadAhead;
+import dev.gramme.protocol.paging.ReadFailedException;
+import dev.gramme.protocol.paging.Reading;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -26,15 +25,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads items in the order of a secondary index, for an eventually consistent Query or Scan.
  *
- * <p>A {@link Page} calls {@link #next} until it is full. The walk lists some entries and reads their items, except
- * where an entry holds {@linkplain dev.gramme.protocol.index.Projections all that the request needs}. Indexes are
- * updated asynchronously, and an item that no longer matches its entry is skipped. The items that this node has just
- * written are always read, and their entries are merged in from {@link RecentEntries}.
+ * <p>The walk lists some entries and reads their items, except where an entry holds
+ * {@linkplain dev.gramme.protocol.index.Projections all that the request needs}. Indexes are updated asynchronously,
+ * and an item that no longer matches its entry is skipped. The items that this node has just written are always read,
+ * and their entries are merged in from {@link RecentlyIndexed}.
  */
 final class IndexWalk implements Walk {
     private static final int READS_AT_ONCE = 16;
 
-    private final ItemStore items;
+    private final TableReader items;
     private final StoredTable stored;
     private final TableIndex index;
     private final Predicate<Item> asked;
@@ -54,18 +53,12 @@ final class IndexWalk implements Walk {
      *     values under the same key, such as the strings "1" and "1.0"
      * @param needsItems whether the request wants attributes that the index does not project
      */
-    IndexWalk(
-            ItemStore items,
-            StoredTable stored,
-            TableIndex index,
-            ListPosition from,
-            Predicate<Item> asked,
-            boolean needsItems) {
+    IndexWalk(TableReader items, TableIndex index, ListPosition from, Predicate<Item> asked, boolean needsItems) {
         this.usesProjections = index.projected() != null && !needsItems;
         this.asked = asked;
         this.items = items;
-        this.beganNanos = items.recentEntries().nowNanos();
-        this.stored = stored;
+        this.beganNanos = items.clock().getAsLong();
+        this.stored = items.stored();
         this.index = index;
         this.position = from;
         this.unread = new TreeMap<>(Comparator.comparingInt(this::partitionOf)
@@ -77,45 +70,36 @@ final class IndexWalk implements Walk {
     }
 
     @Override
-    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
-        return unread.isEmpty() ? list(wanted, memory).chain(() -> read(wanted, memory)) : read(wanted, memory);
+    public Reading<Stream<Item>> next(int wanted, Reservation memory) {
+        return unread.isEmpty() ? list(wanted, memory).chain(listed -> read(wanted, memory)) : read(wanted, memory);
     }
 
-    private Uni<Stream<Item>> read(int wanted, Reservation memory) {
+    private Reading<Stream<Item>> read(int wanted, Reservation memory) {
         if (unread.isEmpty()) {
-            return Uni.createFrom().item(Stream.empty());
+            return Reading.of(Stream.empty());
         }
-        // Only the first read must succeed. The others are in advance: they share a limited amount of memory, and are
-        // repeated in a later step if it runs out.
-        Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
-        List<Uni<Optional<Bytes>>> reads = new ArrayList<>();
+        ReadAhead<Bytes> reads = new ReadAhead<>(memory, ReadFailedException::isLackOfMemory);
         int readsLeft = window.size(READS_AT_ONCE);
         for (Map.Entry<Key, Bytes> entry : unread.entrySet()) {
             if (reads.size() == wanted || readsLeft == 0) {
                 break;
             }
             Key item = Entries.valueOf(entry.getKey(), stored.partitions());
-            if (!entry.getValue().isEmpty() && !items.recentEntries().contains(item)) {
-                reads.add(Uni.createFrom().item(Optional.of(entry.getValue())));
+            if (!entry.getValue().isEmpty() && !items.recent().contains(item)) {
+                window.ended(entry.getValue().size());
+                reads.addKnown(entry.getValue());
                 continue;
             }
             readsLeft--;
-            boolean isFirst = reads.isEmpty();
-            reads.add(items.read(stored, item, false, isFirst ? memory : ahead)
-                    .map(Optional::of)
-                    .onFailure(failure -> !isFirst && BodyMemory.isExhausted(failure))
-                    .recoverWithItem(Optional.empty()));
+            reads.add(charged -> items.read(item, false, charged).invoke(json -> window.ended(json.size())));
         }
-        return Uni.join().all(reads).andFailFast().map(found -> take(found, memory));
+        return reads.results().map(found -> take(found, memory));
     }
 
-    /** @param found the items of the first unread entries; empty where memory ran out, so the next step begins there */
-    private Stream<Item> take(List<Optional<Bytes>> found, Reservation memory) {
+    /** @param found the items of the first unread entries */
+    private Stream<Item> take(List<Bytes> found, Reservation memory) {
         Map<Key, Bytes> byEntry = new LinkedHashMap<>();
-        found.stream().flatMap(Optional::stream).forEach(json -> window.ended(json.size()));
-        found.stream()
-                .takeWhile(Optional::isPresent)
-                .forEach(json -> byEntry.put(unread.pollFirstEntry().getKey(), json.orElseThrow()));
+        found.forEach(json -> byEntry.put(unread.pollFirstEntry().getKey(), json));
         StoredTable.reserveToDecode(byEntry.values().stream(), memory);
         return byEntry.entrySet().stream()
                 .flatMap(each -> Stream.ofNullable(itemIfMatching(each.getKey(), each.getValue())))
@@ -127,14 +111,14 @@ final class IndexWalk implements Walk {
         if (item != null && Objects.equals(entry, stored.entryOf(item, index))) {
             return item;
         }
-        items.recentEntries().outdated(entry, beganNanos);
+        items.recent().outdated(entry, beganNanos);
         return null;
     }
 
-    private Uni<?> list(int wanted, Reservation memory) {
+    private Reading<?> list(int wanted, Reservation memory) {
         ListPosition from = position;
-        List<Key> recent = items.recentEntries().in(from.range(), stored.partitions());
-        return items.list(stored, from.withPages(wanted, usesProjections), false, memory)
+        List<Key> recent = items.recent().in(from.range(), stored.partitions());
+        return items.list(from.withPages(wanted, usesProjections), false, memory)
                 .invoke(listing -> {
                     position = listing.position();
                     listing.entries()

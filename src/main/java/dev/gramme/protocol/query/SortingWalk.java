@@ -1,13 +1,13 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.protocol.query;
 
-import dev.gramme.http.BodyMemory;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
-import io.smallrye.mutiny.Uni;
+import dev.gramme.protocol.paging.ReadFailedException;
+import dev.gramme.protocol.paging.Reading;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -50,7 +50,7 @@ final class SortingWalk implements Walk {
     }
 
     @Override
-    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
+    public Reading<Stream<Item>> next(int wanted, Reservation memory) {
         FirstItems first = new FirstItems(wanted, memory);
         return scanTable(first::offer, memory).map(scanned -> advancePast(first, memory));
     }
@@ -61,16 +61,11 @@ final class SortingWalk implements Walk {
     }
 
     /** Passes every item of the partition key to the consumer, and holds only one batch of them at a time. */
-    private Uni<Walk> scanTable(Consumer<Item> consumer, Reservation memory) {
+    private Reading<?> scanTable(Consumer<Item> consumer, Reservation memory) {
         Walk scan = startTableScan.get();
-        Uni<Stream<Item>> readBatch = BodyMemory.during(
-                memory, part -> scan.next(Page.MAX_STEP, part).invoke(batch -> batch.forEach(consumer)));
-        return readBatch
-                .replaceWith(scan)
-                .repeat()
-                .whilst(walk -> !walk.isOver())
-                .collect()
-                .last();
+        Reading<Stream<Item>> readBatch = new Reading.WithMemory<>(
+                memory, part -> scan.next(ItemPage.MAX_STEP, part).invoke(batch -> batch.forEach(consumer)));
+        return new Reading.Loop<>(() -> readBatch, batch -> scan.isOver());
     }
 
     /** Returns the selected items, and makes the next call continue behind them. */
@@ -114,7 +109,7 @@ final class SortingWalk implements Walk {
                 hasEvicted = true;
             }
             if (keptBytes > reservedBytes) {
-                BodyMemory.require(memory, keptBytes - reservedBytes);
+                ReadFailedException.reserve(memory, keptBytes - reservedBytes);
                 reservedBytes = keptBytes;
             }
         }

@@ -1,13 +1,12 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.protocol.query;
 
-import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.table.Item;
-import io.smallrye.mutiny.Uni;
+import dev.gramme.protocol.paging.ReadAhead;
+import dev.gramme.protocol.paging.Reading;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,40 +37,31 @@ final class ChainedWalk implements Walk {
     }
 
     @Override
-    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
+    public Reading<Stream<Item>> next(int wanted, Reservation memory) {
         if (unfinished != null && !unfinished.isOver()) {
             return unfinished.next(wanted, memory);
         }
         if (left.isEmpty()) {
-            return Uni.createFrom().item(Stream.empty());
+            return Reading.of(Stream.empty());
         }
         // The finished walks count, so that a search for one item among many missing keys speeds up too.
         List<Walk> walks = left.stream()
                 .limit(Math.min(atOnce, wanted + finished))
                 .map(Supplier::get)
                 .toList();
-        Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
-        List<Uni<Optional<Step>>> steps = new ArrayList<>(List.of(step(walks.getFirst(), wanted, memory)));
-        for (Walk walk : walks.subList(1, walks.size())) {
-            // A failure that lasts is reported when the walk has become the first.
-            steps.add(step(walk, Math.ceilDiv(wanted, walks.size()), ahead)
-                    .onFailure()
-                    .recoverWithItem(Optional.empty()));
+        // A failure that lasts is reported when the walk has become the first.
+        ReadAhead<Step> steps = new ReadAhead<>(memory, failure -> true);
+        for (Walk walk : walks) {
+            int share = steps.size() == 0 ? wanted : Math.ceilDiv(wanted, walks.size());
+            steps.add(charged -> walk.next(share, charged).map(items -> new Step(walk, items)));
         }
-        return Uni.join().all(steps).andFailFast().map(this::take);
+        return steps.results().map(this::take);
     }
 
-    private static Uni<Optional<Step>> step(Walk walk, int wanted, Reservation memory) {
-        return walk.next(wanted, memory).map(items -> Optional.of(new Step(walk, items)));
-    }
-
-    private Stream<Item> take(List<Optional<Step>> steps) {
+    private Stream<Item> take(List<Step> steps) {
         List<Step> taken = new ArrayList<>();
         int finishedBefore = finished;
-        for (Step step : steps.stream()
-                .takeWhile(Optional::isPresent)
-                .map(Optional::orElseThrow)
-                .toList()) {
+        for (Step step : steps) {
             left.remove();
             taken.add(step);
             if (!step.walk.isOver()) {

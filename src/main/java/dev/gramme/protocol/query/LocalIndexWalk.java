@@ -1,13 +1,13 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.protocol.query;
 
-import dev.gramme.http.ProblemReply;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.table.Item;
-import io.smallrye.mutiny.Uni;
+import dev.gramme.protocol.paging.ReadFailedException;
+import dev.gramme.protocol.paging.Reading;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
@@ -25,7 +25,7 @@ final class LocalIndexWalk implements Walk {
     /** Owners also differ for a moment during each write, so another attempt often succeeds. */
     private static final int MAX_REFUSALS = 8;
 
-    private final ItemStore items;
+    private final TableReader items;
     private final StoredTable stored;
     private final String attribute;
     private final Function<KeyRange, Walk> startFallback;
@@ -39,24 +39,19 @@ final class LocalIndexWalk implements Walk {
     private @Nullable Walk fallback;
 
     /** @param range the {@linkplain dev.gramme.model.table.ItemPositions positions} that the query asks for */
-    LocalIndexWalk(
-            ItemStore items,
-            StoredTable stored,
-            String attribute,
-            KeyRange range,
-            Function<KeyRange, Walk> startFallback) {
+    LocalIndexWalk(TableReader items, String attribute, KeyRange range, Function<KeyRange, Walk> startFallback) {
         this.items = items;
-        this.stored = stored;
+        this.stored = items.stored();
         this.attribute = attribute;
         this.remaining = range;
         this.startFallback = startFallback;
     }
 
     @Override
-    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
-        Uni<Stream<Item>> step = fallback != null
+    public Reading<Stream<Item>> next(int wanted, Reservation memory) {
+        Reading<Stream<Item>> step = fallback != null
                 ? fallback.next(wanted, memory)
-                : items.listSorted(stored, attribute, remaining, wanted, memory).map(outcome -> take(outcome, memory));
+                : items.listSorted(attribute, remaining, wanted, memory).map(outcome -> take(outcome, memory));
         return step.map(
                 found -> found.filter(item -> returned.add(stored.table().nameOf(item))));
     }
@@ -64,7 +59,7 @@ final class LocalIndexWalk implements Walk {
     private Stream<Item> take(ListOutcome outcome, Reservation memory) {
         if (outcome instanceof ListOutcome.Failed failed) {
             if (failed.failure() != Failure.UNAVAILABLE) {
-                throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+                throw new ReadFailedException(failed.failure(), failed.detail());
             }
             if (++refusals == MAX_REFUSALS) {
                 fallback = startFallback.apply(remaining);

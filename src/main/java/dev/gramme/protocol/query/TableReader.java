@@ -1,0 +1,79 @@
+package dev.gramme.protocol.query;
+
+import dev.gramme.model.item.ItemCall;
+import dev.gramme.model.item.MergedItemWrite;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.paging.KeyListing;
+import dev.gramme.protocol.paging.ListPosition;
+import dev.gramme.protocol.paging.ReadFailedException;
+import dev.gramme.protocol.paging.Reading;
+import dev.gramme.protocol.table.ItemRouting;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Gets and lists the items of one table, at one node. If a read of an always-writable table need not be consistent, it
+ * asks a majority first, and settles for any one node if that fails.
+ *
+ * @param clock monotonic, in nanoseconds
+ */
+public record TableReader(StoredTable stored, Supplier<ClusterView> view, LongSupplier clock, RecentlyIndexed recent) {
+    /** @param memory is charged for the item, both stored and decoded */
+    public Reading<Optional<Item>> get(Key key, boolean isConsistent, Reservation memory) {
+        return read(key, isConsistent, memory).map(json -> {
+            StoredTable.reserveToDecode(Stream.of(json), memory);
+            return Optional.ofNullable(stored.table().itemIn(json));
+        });
+    }
+
+    /** Returns the stored JSON of an item; empty if there is none. */
+    public Reading<Bytes> read(Key key, boolean isConsistent, Reservation memory) {
+        if (isConsistent || !stored.table().isAlwaysWritable()) {
+            return new Reading.Get<>(new GetCommand(key, consistent(), memory), TableReader::jsonOf);
+        }
+        return Reading.get(new GetCommand(key, ItemRouting.inSite(MergedItemWrite.MAJORITY, view.get()), memory))
+                .chain(outcome -> outcome instanceof GetOutcome.Read || outcome.equals(GetOutcome.NO_MEMORY)
+                        ? Reading.of(outcome)
+                        : Reading.get(new GetCommand(key, MergedItemWrite.ANY_NODE, memory)))
+                .map(TableReader::jsonOf);
+    }
+
+    private static Bytes jsonOf(GetOutcome outcome) {
+        return ItemCall.readOf(outcome).latestValue();
+    }
+
+    Reading<KeyListing> list(ListPosition from, boolean isConsistent, Reservation memory) {
+        if (isConsistent || !stored.table().isAlwaysWritable()) {
+            return new KeyListing(clock, from.with(consistent()), memory).read();
+        }
+        return new KeyListing(clock, from.with(ItemRouting.inSite(from.options(), view.get())), memory)
+                .read()
+                .recover(
+                        thrown -> thrown instanceof ReadFailedException failed && failed.failure() != Failure.NO_MEMORY,
+                        () -> new KeyListing(clock, from.with(MergedItemWrite.ANY_NODE), memory).read());
+    }
+
+    /** Reads a consistent page of one partition key's items, in the order of an attribute. */
+    Reading<ListOutcome> listSorted(String attribute, KeyRange range, int limit, Reservation memory) {
+        int partition = range.firstPartition(stored.partitions());
+        return Reading.list(new ListCommand.Sorted(
+                new ListCommand.Keys(partition, range, limit, /* values= */ true, consistent(), memory), attribute));
+    }
+
+    private RequestOptions consistent() {
+        return ItemRouting.consistent(stored.table(), view.get());
+    }
+}
