@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 final class CoreScenarios {
     private static final List<Scenario> FIXED_RING = List.of(
             of("no faults"),
+            of("swarm").withNodes(3, 6),
+            of("a few busy keys").withNodes(3, 6).with(Workload.FEW_KEYS),
             of("crashes", Fault.CRASH),
             of("crashes on a flaky network", Fault.CRASH, Fault.DROP, Fault.DUPLICATE, Fault.DELAY, Fault.REORDER),
             of("all nodes crash at once", Fault.CRASH_ALL),
@@ -30,15 +32,20 @@ final class CoreScenarios {
             of("foreign volumes", Fault.FOREIGN_VOLUMES, Fault.DUPLICATE, Fault.REORDER)
                     .withFaultSeconds(14),
             of("lost hints", Fault.LOSE_HINTS, Fault.FLAPPING).with(Workload.WEAK_QUORUMS),
-            of("a rolled-back disk", Fault.ROLL_BACK_DISK, Fault.CRASH),
+            of("a rolled-back disk", Fault.ROLL_BACK_DISK, Fault.CRASH).with(Feature.STRONG_KEYS),
             of("a snapshot restored twice", Fault.RESTORE_SNAPSHOT)
+                    .with(Feature.STRONG_KEYS)
                     .withNodes(3, 5)
                     .withFaultSeconds(20),
             of("an image restored twice", Fault.RESTORE_CLEAN_SNAPSHOT)
+                    .with(Feature.STRONG_KEYS)
                     .withNodes(3, 5)
                     .withFaultSeconds(20),
-            of("a snapshot with a late witness", Fault.LATE_WITNESS).withNodes(3, 4),
+            of("a snapshot with a late witness", Fault.LATE_WITNESS)
+                    .with(Feature.STRONG_KEYS)
+                    .withNodes(3, 4),
             of("all disks restored from snapshots", Fault.RESTORE_ALL_SNAPSHOTS)
+                    .with(Feature.STRONG_KEYS)
                     .withNodes(3, 5)
                     .withFaultSeconds(16),
             of("bits flip in files", Fault.FLIP_STORED_BITS, Fault.CRASH).with(Workload.WEAK_QUORUMS),

@@ -6,10 +6,7 @@ import static dev.gramme.sim.Scenario.of;
 import dev.gramme.sim.faults.Fault;
 import java.util.List;
 
-/**
- * Scenarios that have tests of their own. They stay outside {@link Scenario#NAMED}, so that they do not change what a
- * seed does.
- */
+/** Scenarios about the features that Gramme adds to the paper. */
 final class FeatureScenarios {
     static final List<Scenario> ALL = List.of(
             of("background deletes while nodes crash", Fault.CRASH, Fault.CRASH_ALL, Fault.ISOLATE_ONE)
@@ -29,10 +26,6 @@ final class FeatureScenarios {
                     .withFaultSeconds(25),
             of("the wiped founder founds its cluster again", Fault.SECOND_FOUNDING, Fault.DUPLICATE)
                     .withNodes(1, 1),
-            of("listings beside random faults")
-                    .withNodes(3, 6)
-                    .withRandomFaults()
-                    .with(Workload.LISTED),
             of("requests without contexts beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
                     .with(Workload.WITHOUT_CONTEXTS),
             of("requests without contexts beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)

@@ -4,12 +4,8 @@ import dev.gramme.sim.faults.Fault;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * Scenarios about who the members are: N of 1, 2, 4 and 5, members that were removed by force and return, and members
- * with older programs. They stay
- * outside {@link Scenario#NAMED}, so that they do not change what a seed does.
- */
-public final class MemberScenarios {
+/** Scenarios about who the members are: their number, versions, sites and pods. */
+final class MemberScenarios {
     static final int WIDE_NODES = Integer.getInteger("simulation.nodes", 24);
 
     static final Scenario WIDE = Scenario.of(
@@ -18,7 +14,7 @@ public final class MemberScenarios {
             .with(Workload.MANY_KEYS)
             .withFaultSeconds(8);
 
-    static final List<Scenario> SCENARIOS = List.of(
+    private static final List<Scenario> SCENARIOS = List.of(
             Scenario.of("one replica while nodes crash", Fault.CRASH, Fault.CLEAN_RESTART, Fault.REORDER)
                     .withReplicas(1),
             Scenario.changing("one replica while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.WEIGHT)
@@ -62,7 +58,7 @@ public final class MemberScenarios {
                     .with(Feature.DOCUMENTS, Feature.STRONG_KEYS));
 
     /** Procedures of operators that take copies away, and sites that have a single one. */
-    static final List<Scenario> FEWER_COPIES = List.of(
+    private static final List<Scenario> FEWER_COPIES = List.of(
             Scenario.of("three nodes are drained in turn", Fault.DRAIN_IN_TURN)
                     .withNodes(3, 3)
                     .withFaultSeconds(16),
@@ -81,7 +77,7 @@ public final class MemberScenarios {
                     .withNodes(5, 7));
 
     /** Clusters that follow the size of a StatefulSet. */
-    public static final List<Scenario> PODS = List.of(
+    private static final List<Scenario> PODS = List.of(
             Scenario.of("pods are scaled by a flaky API", Fault.SCALE_PODS, Fault.FLAKY_API)
                     .withFaultSeconds(25),
             Scenario.of("pods are deleted together", Fault.DELETE_PODS, Fault.DELAY, Fault.REORDER, Fault.DUPLICATE),
@@ -106,20 +102,20 @@ public final class MemberScenarios {
                             Fault.PAUSE)
                     .withFaultSeconds(25));
 
-    static final Scenario MISSED_BUCKETS = Scenario.of(
+    private static final Scenario MISSED_BUCKETS = Scenario.of(
                     "a member misses new buckets", Fault.MISS_NEW_BUCKETS, Fault.DUPLICATE, Fault.REORDER)
             .withNodes(3, 6)
             .with(Workload.IDLE_KEYS)
             .withFaultSeconds(1);
 
-    static final Scenario INTERRUPTED_SCALING = Scenario.of(
+    private static final Scenario INTERRUPTED_SCALING = Scenario.of(
                     "scaling is interrupted", Fault.INTERRUPT_SCALING, Fault.DUPLICATE, Fault.REORDER)
             .withNodes(1, 1)
             .with(Workload.IDLE_KEYS)
             .withFaultSeconds(1);
 
     /** Clusters that span several data centres. */
-    static final List<Scenario> SITES = List.of(
+    private static final List<Scenario> SITES = List.of(
             twoSites("two sites"),
             twoSites("the link between two sites is cut", Fault.CUT_SITE).withFaultSeconds(16),
             twoSites("nodes restart while the link is cut", Fault.CUT_SITE, Fault.CLEAN_RESTART)
@@ -146,19 +142,23 @@ public final class MemberScenarios {
                     .withFaultSeconds(18));
 
     /** N and zones change. */
-    static final List<Scenario> PLACEMENT = List.of(
-            resized("N and zones change during random faults", Fault.CHANGE_ZONE)
-                    .withRandomFaults(),
+    private static final List<Scenario> PLACEMENT = List.of(
+            resized("N and zones change", Fault.CHANGE_ZONE),
             resized("N changes under strong keys", Fault.CRASH, Fault.ISOLATE_ONE, Fault.DROP, Fault.DELAY)
                     .with(Workload.STRONG),
             twoSites("members change their sites", Fault.CHANGE_ZONE, Fault.LAGGING_SITES)
                     .withNodes(7, 7)
                     .withFaultSeconds(20),
-            resized("N changes under a history").withRandomFaults().with(Workload.HISTORY),
+            resized("N changes under a history", Fault.CRASH).with(Workload.HISTORY),
             resized("N changes on a flaky network", Fault.LOSE_VERSIONS, Fault.REORDER, Fault.SLOW_DISK),
-            resized("N changes under transactions").withRandomFaults().with(Workload.BANK),
+            resized("N changes under transactions", Fault.CRASH).with(Workload.BANK),
             resized("N changes while items expire", Fault.CRASH, Fault.SPLIT).with(Workload.TABLES),
             resized("N changes in three sites", Fault.FAR_ZONES, Fault.CUT_SITE, Fault.LOSE_VERSIONS));
+
+    static final List<Scenario> ALL = Stream.of(
+                    SCENARIOS, FEWER_COPIES, PODS, SITES, PLACEMENT, List.of(WIDE, MISSED_BUCKETS, INTERRUPTED_SCALING))
+            .flatMap(List::stream)
+            .toList();
 
     private MemberScenarios() {}
 

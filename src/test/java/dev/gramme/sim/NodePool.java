@@ -60,7 +60,7 @@ public final class NodePool {
 
     /** A wide cluster has enough partitions for all members, and room for one more node. */
     private boolean isWide() {
-        return cluster.scenario().workloads().contains(Workload.MANY_KEYS);
+        return cluster.scenario().workload() == Workload.MANY_KEYS;
     }
 
     private RingMember claim(int number, Randomness dice) {

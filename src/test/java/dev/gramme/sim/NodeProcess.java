@@ -291,9 +291,9 @@ public final class NodeProcess {
         long asked = cluster.timeline().nowNanos();
         long request = requests.put(loop, outcome -> {
             if (!Bucket.isStrong(command.key()) && !Bucket.isAboutIndexes(command.key())) {
-                cluster.acknowledgements().answered(node.id(), command, outcome);
+                cluster.acknowledgements().answered(node.id(), command, outcome, asked);
                 cluster.readability().answered(node.id(), command, outcome, asked);
-                cluster.localWrites().answered(this, command, outcome);
+                cluster.localWrites().answered(this, command, outcome, asked);
             }
             answer.accept(outcome);
         });

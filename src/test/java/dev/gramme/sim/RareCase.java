@@ -31,6 +31,8 @@ public enum RareCase {
     CORRUPT_RECORD_SCRUBBED,
     /** A node gave up a file with a bad sector. */
     BAD_SECTOR_SET_ASIDE,
+    /** Partition files lost their latest commits. */
+    FILES_TRUNCATED,
     /** A replica was down for most of the run. */
     LONG_ABSENCE,
     /** A read left out an expired value. */

@@ -40,8 +40,10 @@ class SameSeedTest {
     @Test
     void another_seed_gives_another_trace() {
         assertNotEquals(
-                Simulation.run(1, Scenario.SWARM, Tampering.NONE, null).hash(),
-                Simulation.run(3, Scenario.SWARM, Tampering.NONE, null).hash());
+                Simulation.run(1, Scenario.named("crashes"), Tampering.NONE, null)
+                        .hash(),
+                Simulation.run(3, Scenario.named("crashes"), Tampering.NONE, null)
+                        .hash());
     }
 
     @Tag("slow")

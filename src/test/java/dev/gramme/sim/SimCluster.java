@@ -56,7 +56,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -135,14 +135,12 @@ public final class SimCluster {
         this.pool = new NodePool(this, shape);
         this.sites = new SimSites(this);
         this.statefulSet = scenario.hasPods() ? new SimStatefulSet(this) : null;
-        this.workload = shape.pick(scenario.workloads());
+        this.workload = shape.pick(List.of(scenario.workload()));
         this.loops = shape.chance(0.4) ? 2 : 1;
         this.hintLimits = shape.chance(0.4) ? TIGHT_HINT_LIMITS : HintLimits.DEFAULT;
-        SortedSet<Fault> faults = scenario.chooseFaults(random.fork("faults"));
+        Set<Fault> faults = scenario.faults();
         this.olderPrograms = new OlderPrograms(
-                faults.contains(Fault.ROLLING_UPGRADE),
-                pool.remaining().stream().map(SimNode::id).toList(),
-                random.fork("older programs"));
+                scenario, pool.remaining().stream().map(SimNode::id).toList(), random.fork("older programs"));
         if (faults.contains(Fault.ROLLING_UPGRADE)) {
             history.recordMixedPrograms();
         }

@@ -3,6 +3,7 @@ package dev.gramme.sim;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.sim.changes.MissedBuckets;
@@ -77,6 +78,7 @@ public final class Simulation {
     /**
      * The result of a run.
      *
+     * @param faults those that began before the cluster was healed
      * @param findings a description of each broken promise
      * @param hash fingerprint of all events
      * @param events number of events
@@ -107,14 +109,14 @@ public final class Simulation {
 
     private final long seed;
     private final SimCluster cluster;
-    private final SortedSet<Fault> faults;
+    private final FaultInjector faultInjector;
     private final List<Client> clients = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
 
     private Simulation(long seed, Scenario scenario, Tampering tampering, Trace trace) {
         this.seed = seed;
         this.cluster = new SimCluster(scenario, seed, tampering, trace);
-        this.faults = scenario.chooseFaults(cluster.random().fork("faults"));
+        this.faultInjector = new FaultInjector(cluster);
     }
 
     static Verdict run(long seed, Tampering tampering, @Nullable Consumer<String> lines) {
@@ -135,7 +137,7 @@ public final class Simulation {
     }
 
     private void runPhases() {
-        FaultInjector faultInjector = new FaultInjector(cluster, faults);
+
         cluster.nodes().forEach(SimNode::start);
         advance(WARM_UP_NANOS);
         if (cluster.scenario().growsBeforeClientsStart()) {
@@ -188,9 +190,10 @@ public final class Simulation {
         streamed.forEach(StreamedBucket::begin);
         ReplicaChanges replicaChanges = new ReplicaChanges(cluster, faultInjector.ringChanges());
         replicaChanges.begin();
-        faultInjector.begin();
+        faultInjector.disturbMessages();
         cluster.statefulSet().ifPresent(SimStatefulSet::runInterruptions);
         Optional<MissedBucketsKeepPromises> missedBuckets = MissedBuckets.run(cluster);
+        faultInjector.begin();
         advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
         faultInjector.heal();
         report(ClusterConverges.class, replicaChanges.finish());
@@ -261,7 +264,7 @@ public final class Simulation {
 
     /** Nodes refuse this conflict policy until all members know it. */
     private void setUpLater(String bucket, ConflictPolicy policy) {
-        if (cluster.olderPrograms().nodes().isEmpty()
+        if (cluster.olderPrograms().allUnderstand(Formats.STRONG_BUCKETS)
                 && cluster.nodes().getFirst().isUp()) {
             setUpBucket(bucket, policy);
         } else {
@@ -286,11 +289,13 @@ public final class Simulation {
     private void check(List<FinalState> finalStates) {
         History history = cluster.history();
         cluster.liveCheckers().forEach(checker -> report(checker.getClass(), checker.findings()));
+        cluster.liveCheckers().forEach(checker -> history.tally().add(checker.tally()));
         report(PurgedStates.class, history.purgedStates().findings());
         Checker.ALL.forEach(checker -> report(checker.getClass(), checker.violations(history, finalStates)));
     }
 
     private void report(Class<?> checker, List<String> found) {
+        cluster.history().tally().judged(checker, 0);
         found.stream().limit(MAX_FINDINGS).forEach(f -> findings.add(checker.getSimpleName() + ": " + f));
     }
 
@@ -330,7 +335,7 @@ public final class Simulation {
         return new Verdict(
                 seed,
                 cluster.scenario().name(),
-                faults,
+                faultInjector.injected(),
                 findings,
                 cluster.trace().hash(),
                 cluster.trace().events(),

@@ -10,7 +10,6 @@ import dev.gramme.sim.clients.Lister;
 import dev.gramme.sim.clients.RecordBatcher;
 import dev.gramme.sim.clients.RestClient;
 import dev.gramme.sim.clients.StrongClient;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -90,8 +89,6 @@ public enum Workload {
     CHANGED_KEYS(1, 1, 2, 800, 0.6, 0, 0.6, 0, 1),
     /** Mostly a strong bucket with a history. */
     HISTORY(1, 1, 3, 800, 0.6, 0, 0.6, 0, 1);
-
-    static final List<Workload> ALL = List.of(MIXED, FEW_KEYS, WEAK_QUORUMS, BLIND_WRITES);
 
     private final int clients;
     private final int hotKeys;

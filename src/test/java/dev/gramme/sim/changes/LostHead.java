@@ -78,6 +78,9 @@ final class LostHead {
     }
 
     private void read(Key key, Consumer<Content> then) {
+        if (cluster.serving().isEmpty()) {
+            return;
+        }
         random.pick(cluster.serving()).get(new GetCommand(key, RequestOptions.DEFAULT), outcome -> {
             if (outcome instanceof GetOutcome.Read read) {
                 then.accept(read.visible().latestValue() instanceof Version found ? found.content() : Content.delete());
@@ -86,6 +89,10 @@ final class LostHead {
     }
 
     private void write(Key key, Content content, Runnable then) {
+        if (cluster.serving().isEmpty()) {
+            cluster.timeline().after(100 * Timeline.MILLI, () -> write(key, content, then));
+            return;
+        }
         Content named = content.withIdempotencyKey(Bytes.utf8("loss of " + key));
         PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, named, RequestOptions.DEFAULT);
         random.pick(cluster.serving()).put(put.withMode(Preconditions.NONE), outcome -> {

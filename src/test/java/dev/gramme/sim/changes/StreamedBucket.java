@@ -149,7 +149,7 @@ public final class StreamedBucket {
     }
 
     private void write() {
-        boolean isOwnWorkload = !cluster.scenario().has(Feature.STREAMS);
+        boolean isOwnWorkload = cluster.workload() == Workload.CHANGED_KEYS || cluster.workload() == Workload.HISTORY;
         cluster.timeline().after(random.exponential(Timeline.SECOND / (isOwnWorkload ? 12 : 4)), () -> {
             if (!finished && !cluster.serving().isEmpty()) {
                 Key key = cluster.key(name, "k", random.below(random.chance(0.5) ? COLD_KEYS : HOT_KEYS));

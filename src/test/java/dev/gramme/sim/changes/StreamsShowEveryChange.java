@@ -23,6 +23,7 @@ import dev.gramme.protocol.message.Shard;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Checks what the readers of one stream get:
@@ -122,12 +124,15 @@ public final class StreamsShowEveryChange {
     void gone(Shard shard, ChangesOutcome.Gone gone) {
         if (isHeadLost && ++refusals <= MAX_REFUSALS) {
             excuseWritesSoFar(shard);
-        } else {
+        } else if (judges()) {
             findings.add("a reader was told that " + gone.detail());
         }
     }
 
     void received(ChangesOutcome.Event event, long askedNanos) {
+        if (!judges()) {
+            return;
+        }
         GetOutcome.Read value = Objects.requireNonNull(event.value());
         copy.put(event.key(), value);
         Seen now = new Seen(event.key(), Objects.requireNonNullElse(event.change(), ""));
@@ -136,11 +141,21 @@ public final class StreamsShowEveryChange {
             findings.add(event.at().text() + " had " + before + ", and now has " + now);
         } else if (before == null && event.change() instanceof ValueChange change) {
             extendChain(event.key(), change);
-        } else if (!isStrong && !cluster.isPurging() && !mayHaveLostWrites()) {
+        } else if (!isStrong) {
             for (Acknowledged write : writesOf(event.key())) {
                 if (write.isStrict
                         && write.nanos < askedNanos
-                        && !value.replicaState().context().covers(write.dot)) {
+                        && cluster.history()
+                                .tally()
+                                .judges(
+                                        getClass(),
+                                        cluster.history()
+                                                .excuseForMissing(
+                                                        copiesOf(write), write.sentNanos, write.nanos, Long.MAX_VALUE))
+                        && !value.replicaState()
+                                .context()
+                                .join(cluster.history().purgedStates().context(event.key()))
+                                .covers(write.dot)) {
                     findings.add(event + " lacks " + write);
                 }
             }
@@ -159,17 +174,33 @@ public final class StreamsShowEveryChange {
         inChains.add(change.after().content().idempotencyKey());
     }
 
-    private boolean mayHaveLostWrites() {
-        History history = cluster.history();
-        return history.anyDiskLost() || history.maxUnforcedNanos() > 0 || lost(History.Loss.REMOVED) > 0;
+    /** The order of a stream is kept in strong keys. */
+    private boolean judges() {
+        return cluster.history()
+                .tally()
+                .judges(getClass(), cluster.history().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
     }
 
-    private int lost(History.Loss loss) {
-        return cluster.history().nodesWith(loss, 0, Long.MAX_VALUE);
+    private int copiesOf(Acknowledged write) {
+        return write.isStrict ? cluster.scenario().replicas() / 2 + 1 : 1;
+    }
+
+    private boolean mustSurvive(Acknowledged write) {
+        return cluster.history().excuseForMissing(copiesOf(write), write.sentNanos, write.nanos, Long.MAX_VALUE)
+                == null;
+    }
+
+    private int lostDisksSince(long nanos) {
+        return Stream.of(History.Loss.SILENT, History.Loss.WIPED_DISK, History.Loss.REMOVED)
+                .mapToInt(loss -> cluster.history().nodesWith(loss, nanos, Long.MAX_VALUE))
+                .sum();
     }
 
     /** Runs the healed cluster until the copy equals the bucket, or the time is up. */
     List<String> await() {
+        if (!judges()) {
+            return findings;
+        }
         long deadline = cluster.timeline().nowNanos() + LIMIT_NANOS;
         List<String> differences;
         do {
@@ -178,8 +209,7 @@ public final class StreamsShowEveryChange {
                 && findings.isEmpty()
                 && cluster.timeline().nowNanos() < deadline);
         findings.addAll(differences);
-        // The order of a stream is kept in strong keys.
-        return cluster.history().mayHaveLostVotes() ? List.of() : findings;
+        return findings;
     }
 
     private List<String> differences() {
@@ -243,14 +273,14 @@ public final class StreamsShowEveryChange {
         if (isHistory) {
             return false;
         }
-        int lostDisks = lost(History.Loss.SILENT) + lost(History.Loss.WIPED_DISK) + lost(History.Loss.REMOVED);
-        return lostDisks >= 2
+        long writtenNanos = writesOf(key).isEmpty() ? 0 : writesOf(key).getLast().sentNanos;
+        return lostDisksSince(writtenNanos) >= 2
                 || (!isStrong
                         && copied.replicaState().siblings().stream()
                                 .map(Version::dot)
                                 .filter(dot -> !read.replicaState().context().covers(dot))
-                                .anyMatch(dot -> mayHaveLostWrites()
-                                        || writesOf(key).stream().noneMatch(write -> write.dot.equals(dot))));
+                                .anyMatch(dot -> writesOf(key).stream()
+                                        .noneMatch(write -> write.dot.equals(dot) && mustSurvive(write))));
     }
 
     private void advance(long nanos) {

@@ -33,8 +33,10 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
         }
     }
 
+    private record Request(Message.ReplicaPut put, long nanos) {}
+
     private final SimCluster cluster;
-    private final SortedMap<RequestId, Message.ReplicaPut> requests = new TreeMap<>();
+    private final SortedMap<RequestId, Request> requests = new TreeMap<>();
     /** Nodes that gave up a hint of the key because its owner stayed away for too long. */
     private final SortedMap<Key, SortedSet<NodeId>> gaveUpHint = new TreeMap<>();
 
@@ -43,29 +45,32 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
         this.cluster = cluster;
     }
 
-    private boolean isChecked() {
-        return cluster.history().maxUnforcedNanos() == 0 && !cluster.history().anyDiskLost();
+    /** A copy that was made since then may have been lost again before the answer. */
+    private boolean judgesSince(long nanos) {
+        return judges(cluster.history().excuseForLosing(1, nanos, nowNanos()));
     }
 
     public void requested(NodeId from, NodeId to, Message.ReplicaPut put) {
-        if (isChecked() && !Bucket.isStrong(put.key())) {
-            requests.put(new RequestId(from, to, put.id()), put);
+        if (!Bucket.isStrong(put.key())) {
+            requests.put(new RequestId(from, to, put.id()), new Request(put, nowNanos()));
         }
     }
 
     public void replied(NodeId by, NodeId to, Message.ReplicaPutReply reply) {
-        Message.ReplicaPut put = requests.get(new RequestId(to, by, reply.id()));
-        if (put != null
-                && put.hintFor() == null
-                && !cluster.rings().settled().owns(by, cluster.partitionOf(put.key()))) {
+        Request request = requests.get(new RequestId(to, by, reply.id()));
+        if (request == null) {
+            return;
+        }
+        Message.ReplicaPut put = request.put();
+        if (put.hintFor() == null && !cluster.rings().settled().owns(by, cluster.partitionOf(put.key()))) {
             // The node may have dropped the partition in the same force. By the settled ring other nodes must hold the
             // state.
             return;
         }
-        if (put == null || reply.status() != ReplicaStatus.OK || !isChecked()) {
+        if (reply.status() != ReplicaStatus.OK || !judgesSince(request.nanos())) {
             return;
         }
-        DiskContents disk = cluster.node(by).disk().durable();
+        DiskContents disk = cluster.node(by).stored();
         VersionSet durable = put.hintFor() == null ? disk.state(put.key()) : disk.mergedState(put.key());
         if (put.hintFor() != null) {
             // The hint may have been delivered and dropped by now. During a ring change it may have moved on to the new
@@ -77,7 +82,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
             cluster.serving()
                     .forEach(process -> newOwners.addAll(process.topology().owners(partition)));
             for (NodeId newOwner : newOwners) {
-                durable = durable.merge(cluster.node(newOwner).disk().durable().state(put.key()));
+                durable = durable.merge(cluster.node(newOwner).stored().state(put.key()));
             }
         }
         if (!durable.context()
@@ -95,8 +100,8 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
         gaveUpHint.computeIfAbsent(key, k -> new TreeSet<>()).add(by);
     }
 
-    public void answered(NodeId by, PutCommand command, PutOutcome outcome) {
-        if (!(outcome instanceof PutOutcome.Written written) || !isChecked()) {
+    public void answered(NodeId by, PutCommand command, PutOutcome outcome, long askedNanos) {
+        if (!(outcome instanceof PutOutcome.Written written) || !judgesSince(askedNanos)) {
             return;
         }
         Key key = command.key();
@@ -106,7 +111,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
         cluster.serving().forEach(process -> owners.addAll(process.topology().owners(partition)));
         SortedSet<NodeId> holders = new TreeSet<>();
         for (SimNode node : cluster.nodes()) {
-            VersionSet durable = node.disk().durable().mergedState(key);
+            VersionSet durable = node.stored().mergedState(key);
             boolean holds = durable.context()
                     .join(cluster.history().purgedStates().context(key))
                     .covers(written.dot());

@@ -64,6 +64,7 @@ public final class BackgroundWorkIsAdmitted extends LiveChecker {
 
         @Override
         public void used(long bytes, long nowNanos) {
+            judged();
             unusedAdmissions--;
             if ((work == BackgroundWork.HINTS && admittedNanos != nowNanos)
                     || (PAGES.contains(work) && unusedAdmissions < 0)) {

@@ -12,6 +12,7 @@ public final class CachedStatesAreCurrent extends LiveChecker {
     }
 
     public void cached(SimNode node, Key key, VersionSet state) {
+        judged();
         VersionSet current = node.disk().visible().state(key);
         if (!state.equals(current)) {
             addFinding(node.id() + " cached " + state + " for " + key + ", but holds " + current);

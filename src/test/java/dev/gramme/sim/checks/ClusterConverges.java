@@ -54,6 +54,7 @@ public final class ClusterConverges {
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
             remaining = remaining();
         }
+        cluster.history().tally().judged(getClass(), cluster.partitions());
         String limit = History.seconds(LIMIT_NANOS) + " after the last fault ";
         return remaining.stream().map(limit::concat).toList();
     }

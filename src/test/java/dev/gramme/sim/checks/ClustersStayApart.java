@@ -16,6 +16,7 @@ public final class ClustersStayApart extends LiveChecker {
 
     /** Checks a message between installations. A node may ask one that it mistakes for a member, but gets no answer. */
     public void crossed(NodeId from, NodeId to, Message message) {
+        judged();
         if (message instanceof Message.KeyReply) {
             addFinding(from + " answered " + to + " of another cluster: " + message);
         }

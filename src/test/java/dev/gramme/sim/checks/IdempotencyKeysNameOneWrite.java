@@ -24,6 +24,7 @@ public final class IdempotencyKeysNameOneWrite extends LiveChecker {
 
     /** A client sends a write, or sends it again. */
     public void sent(PutCommand command) {
+        judged();
         Content content = CommandCodec.contentOf(command.action());
         Content before = contents.computeIfAbsent(command.key(), key -> new TreeMap<>())
                 .putIfAbsent(content.idempotencyKey(), content);

@@ -141,6 +141,7 @@ public final class IndexesEqualTheirValues {
 
     private void compare(BucketProperties bucket, Index index, String city, List<String> remaining) {
         List<FullName> expected = expected(bucket, index, city);
+        cluster.history().tally().judged(getClass(), expected.size());
         IndexQuery query = new IndexQuery(bucket.bucket(), index, Bytes.utf8(city), null, null, null, false);
         for (int replica = 0; replica < cluster.rings().settled().owners(0).size(); replica++) {
             List<FullName> listed = listed(bucket, query, replica);

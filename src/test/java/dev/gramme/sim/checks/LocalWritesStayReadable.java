@@ -20,7 +20,8 @@ import java.util.Objects;
  * site of several nodes, the write must also be on two disks.
  */
 public final class LocalWritesStayReadable extends LiveChecker {
-    private record LocalWrite(NodeId asked, String site, Key key, Dot dot) {}
+    private record LocalWrite(
+            NodeId asked, String site, Key key, Dot dot, int w, long askedNanos, long answeredNanos) {}
 
     private final SimCluster cluster;
     private final List<LocalWrite> writes = new ArrayList<>();
@@ -30,11 +31,18 @@ public final class LocalWritesStayReadable extends LiveChecker {
         this.cluster = cluster;
     }
 
-    public void answered(NodeProcess by, PutCommand command, PutOutcome outcome) {
+    public void answered(NodeProcess by, PutCommand command, PutOutcome outcome, long askedNanos) {
         if (command.options().quorum() == Quorum.LOCAL && outcome instanceof PutOutcome.Written written) {
             String site = Objects.requireNonNullElse(
                     cluster.sites().siteInRing(by.node()), by.view().sites().zone());
-            LocalWrite write = new LocalWrite(by.node(), site, command.key(), written.dot());
+            LocalWrite write = new LocalWrite(
+                    by.node(),
+                    site,
+                    command.key(),
+                    written.dot(),
+                    cluster.quorums().ofWrite(command.options()),
+                    askedNanos,
+                    nowNanos());
             writes.add(write);
             checkSecondCopy(write);
             // Nobody answers a node that reads by an older ring than the settled one.
@@ -53,8 +61,7 @@ public final class LocalWritesStayReadable extends LiveChecker {
         boolean isSiteHealthy = cluster.nodesUndisturbedSinceNanos() == 0
                 && cluster.availability().isNetworkReliable();
         long disks = cluster.nodes().stream()
-                .filter(node -> node.disk()
-                        .durable()
+                .filter(node -> node.stored()
                         .mergedState(write.key)
                         .context()
                         .join(cluster.history().purgedStates().context(write.key))
@@ -79,7 +86,8 @@ public final class LocalWritesStayReadable extends LiveChecker {
         List<NodeId> without = near.stream()
                 .filter(owner -> answersWithout(cluster.node(owner), partition, write))
                 .toList();
-        if (2 * without.size() > near.size() && !cluster.history().anySilentLoss()) {
+        if (judges(cluster.history().excuseForMissing(write.w, write.askedNanos, write.answeredNanos, nowNanos()))
+                && 2 * without.size() > near.size()) {
             addFinding(write.dot + " of " + write.key + " was acknowledged by " + write.asked
                     + ", but of its site's owners " + near + " in ring " + ring.version() + ", " + without
                     + " lack it");
@@ -87,9 +95,9 @@ public final class LocalWritesStayReadable extends LiveChecker {
     }
 
     private boolean answersWithout(SimNode owner, int partition, LocalWrite write) {
-        return !owner.disk().incompletePartitions().isIncomplete(partition)
-                && !owner.disk()
-                        .durable()
+        return !cluster.pool().isDestroyed(owner.id())
+                && !owner.disk().incompletePartitions().isIncomplete(partition)
+                && !owner.stored()
                         .state(write.key)
                         .context()
                         .join(cluster.history().purgedStates().context(write.key))

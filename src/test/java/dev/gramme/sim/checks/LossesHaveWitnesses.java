@@ -36,6 +36,7 @@ public final class LossesHaveWitnesses extends LiveChecker {
     }
 
     public void setsAside(SimNode node, int partition) {
+        judged();
         Topology topology = Objects.requireNonNull(node.process()).topology();
         List<NodeId> others = topology.settled().owners(partition).stream()
                 .filter(owner -> !owner.equals(node.id()) && topology.serves(owner))

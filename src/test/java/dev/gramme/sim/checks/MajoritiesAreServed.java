@@ -15,6 +15,7 @@ public final class MajoritiesAreServed extends LiveChecker {
 
     /** A request has got no answer that decides it. */
     public void unanswered(NodeId asked, Key key, String request, long askedNanos) {
+        judged();
         if (cluster.availability().mustDecide(asked, key, askedNanos)) {
             addFinding(key + " at " + asked + ": " + request);
         }

@@ -3,6 +3,7 @@ package dev.gramme.sim.checks;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.transaction.Sweep;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ public final class NoLockIsLeft {
         for (int i = 0; i < MAX_SECONDS && !left(cluster).isEmpty(); i++) {
             cluster.timeline().runUntil(cluster.timeline().nowNanos() + Timeline.SECOND);
         }
+        cluster.history()
+                .tally()
+                .judged(NoLockIsLeft.class, cluster.scenario().has(Feature.TRANSACTIONS) ? cluster.partitions() : 0);
         return left(cluster);
     }
 

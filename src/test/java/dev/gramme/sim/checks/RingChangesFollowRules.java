@@ -52,6 +52,7 @@ public final class RingChangesFollowRules extends LiveChecker {
     private final SimCluster cluster;
     private final SortedMap<Transfer, SortedMap<Key, CausalContext>> expectedContexts = new TreeMap<>();
     private final SortedMap<Transfer, SortedMap<Key, Ballot>> expectedPromises = new TreeMap<>();
+    private final SortedMap<Transfer, Long> begunNanos = new TreeMap<>();
     private final Set<Long> actorsOfDroppedPartitions = new HashSet<>();
     private boolean settled;
 
@@ -71,13 +72,14 @@ public final class RingChangesFollowRules extends LiveChecker {
      */
     public void published(NodeId self, Topology topology) {
         Proposal proposal = topology.proposal();
-        if (proposal == null || !topology.transferring() || cluster.history().maxUnforcedNanos() > 0) {
+        if (proposal == null || !topology.transferring()) {
             return;
         }
         for (int p = 0; p < topology.settled().partitions(); p++) {
             Transfer transfer = new Transfer(self, proposal.id(), p);
             for (NodeId source :
                     expectedContexts.containsKey(transfer) ? List.<NodeId>of() : topology.sources(p, self)) {
+                begunNanos.putIfAbsent(transfer, nowNanos());
                 SortedMap<Key, CausalContext> expected =
                         expectedContexts.computeIfAbsent(transfer, r -> new TreeMap<>());
                 cluster.node(source).disk().durable().partition(p).forEach((key, state) -> {
@@ -95,18 +97,18 @@ public final class RingChangesFollowRules extends LiveChecker {
     }
 
     public void received(NodeId self, ControlEvent.PartitionReceived report) {
-        checkPromises(new Transfer(self, report.proposal(), report.partition()));
-        SortedMap<Key, CausalContext> expected = expectedContexts.getOrDefault(
-                new Transfer(self, report.proposal(), report.partition()), new TreeMap<>());
+        Transfer transfer = new Transfer(self, report.proposal(), report.partition());
+        Long begun = begunNanos.get(transfer);
+        if (begun == null || !judges(cluster.history().excuseForLosing(1, begun, nowNanos()))) {
+            return;
+        }
+        checkPromises(transfer);
+        SortedMap<Key, CausalContext> expected = expectedContexts.get(transfer);
         for (Map.Entry<Key, CausalContext> entry : expected.entrySet()) {
-            CausalContext actual = cluster.node(self)
-                    .disk()
-                    .durable()
-                    .mergedState(entry.getKey())
-                    .context();
+            CausalContext actual =
+                    cluster.node(self).stored().mergedState(entry.getKey()).context();
             if (!actual.join(cluster.history().purgedStates().context(entry.getKey()))
-                            .covers(entry.getValue())
-                    && !cluster.history().anyDiskLost()) {
+                    .covers(entry.getValue())) {
                 addFinding(self + " reports partition " + report.partition() + " as received, but its disk has "
                         + actual + " of " + entry.getKey() + " and its sources had " + entry.getValue());
             }
@@ -116,10 +118,9 @@ public final class RingChangesFollowRules extends LiveChecker {
     private void checkPromises(Transfer transfer) {
         NodeId self = transfer.joiningNode();
         expectedPromises.getOrDefault(transfer, new TreeMap<>()).forEach((key, expected) -> {
-            Ballot actual =
-                    Register.of(cluster.node(self).disk().durable().state(key)).promised();
+            Ballot actual = Register.of(cluster.node(self).stored().state(key)).promised();
             boolean mayBePurged = !cluster.history().purgedStates().context(key).equals(CausalContext.EMPTY);
-            if (expected.isAbove(actual) && !mayBePurged && !cluster.history().anyDiskLost()) {
+            if (expected.isAbove(actual) && !mayBePurged) {
                 addFinding(self + " reports partition " + transfer.partition() + " as received, but has promised "
                         + actual + " for " + key + ", and its sources " + expected);
             }

@@ -43,6 +43,7 @@ public final class RollbacksAreNoticed extends LiveChecker {
     }
 
     public void noticed(NodeId node) {
+        judged();
         unnoticed.remove(node);
         if (replacedDisks.contains(node)) {
             cluster.reached(RareCase.ROLLBACK_NOTICED);

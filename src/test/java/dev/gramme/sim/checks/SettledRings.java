@@ -54,6 +54,7 @@ public final class SettledRings extends LiveChecker {
 
     private void check(Ring ring) {
         cluster.trace().note(cluster.timeline().nowNanos(), "*** ring " + ring.version() + " is " + ring.members());
+        judged();
         int replicas = Math.clamp(
                 ring.members().size(),
                 cluster.scenario().fewestMembers(),

@@ -44,6 +44,7 @@ public final class SitesWaitForNoOther extends LiveChecker {
         return hasSucceeded -> {
             long nanos = cluster.timeline().nowNanos() - invoked;
             if (asked.topology().epoch() == epoch && isSiteAble(asked, key, invoked)) {
+                judged();
                 cluster.reached(
                         cluster.network().splits().isEmpty()
                                 ? RareCase.SITE_ANSWERED_ALONE

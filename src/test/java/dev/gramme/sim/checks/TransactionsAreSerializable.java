@@ -1,6 +1,8 @@
 package dev.gramme.sim.checks;
 
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Tally;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +72,18 @@ public final class TransactionsAreSerializable {
 
     private final List<Operation> operations = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
+    private final BooleanSupplier areVotesLost;
+    private final Tally tally;
+
+    public TransactionsAreSerializable() {
+        this(() -> false, new Tally());
+    }
+
+    /** @param areVotesLost once that is so, further answers prove nothing */
+    public TransactionsAreSerializable(BooleanSupplier areVotesLost, Tally tally) {
+        this.areVotesLost = areVotesLost;
+        this.tally = tally;
+    }
 
     /** @param written the accounts that it writes if it commits */
     public synchronized Operation begin(String name, Collection<String> written, long nowNanos) {
@@ -83,12 +98,15 @@ public final class TransactionsAreSerializable {
 
     /** An attempt has certainly had no effect. */
     public synchronized void failed(Operation operation) {
-        operation.openAttempts--;
+        operation.openAttempts -= areVotesLost.getAsBoolean() ? 0 : 1;
     }
 
     /** @param versions as far as the answer shows them */
     public synchronized void decided(
             Operation operation, boolean isCommitted, SortedMap<String, Long> versions, long nowNanos) {
+        if (!tally.judges(getClass(), areVotesLost.getAsBoolean() ? Excuse.COPIES_LOST : null)) {
+            return;
+        }
         if (operation.versions == null) {
             operation.versions = versions;
             operation.isCommitted = isCommitted;
@@ -108,12 +126,14 @@ public final class TransactionsAreSerializable {
     /** A transaction has read all accounts that transfers use. */
     public synchronized void audited(Operation audit, Collection<Account> all) {
         if (all.stream().mapToLong(Account::balance).sum() != 0) {
-            findings.add("the balances do not add up to 0 for " + audit + ": " + all);
+            report("the balances do not add up to 0 for " + audit + ": " + all);
         }
     }
 
     public synchronized void report(String finding) {
-        findings.add(finding);
+        if (!areVotesLost.getAsBoolean()) {
+            findings.add(finding);
+        }
     }
 
     public synchronized long committed() {

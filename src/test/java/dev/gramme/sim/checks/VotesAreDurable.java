@@ -8,6 +8,8 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.History;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -18,8 +20,10 @@ import java.util.Map;
 public final class VotesAreDurable extends LiveChecker {
     private record RequestId(NodeId from, long id) {}
 
+    private record Request(Key key, long nanos) {}
+
     private final SimCluster cluster;
-    private final Map<RequestId, Key> keys = new HashMap<>();
+    private final Map<RequestId, Request> requests = new HashMap<>();
 
     public VotesAreDurable(SimCluster cluster) {
         super(cluster.timeline());
@@ -28,15 +32,17 @@ public final class VotesAreDurable extends LiveChecker {
 
     public void sent(NodeId from, NodeId to, Message message) {
         if (message instanceof VoteRequest request) {
-            keys.put(new RequestId(from, request.id()), request.key());
-        } else if (message instanceof Vote vote
-                && vote.isGranted()
-                && !cluster.history().anyDiskLost()) {
-            Key key = keys.get(new RequestId(to, vote.id()));
+            requests.put(new RequestId(from, request.id()), new Request(request.key(), nowNanos()));
+        } else if (message instanceof Vote vote && vote.isGranted()) {
+            Request request = requests.get(new RequestId(to, vote.id()));
+            Key key = request.key();
+            boolean mayBeSetAside = cluster.history().nodesWith(History.Loss.SILENT, request.nanos(), nowNanos()) > 0;
             VersionSet durable = cluster.node(from).disk().durable().state(key);
             // A node that gives the partition away may have dropped it in the same force.
             boolean isOwner = cluster.rings().settled().owns(from, cluster.partitionOf(key));
-            if (isOwner && vote.ballot().isAbove(Register.of(durable).promised())) {
+            if (isOwner
+                    && judges(mayBeSetAside ? Excuse.COPIES_LOST : null)
+                    && vote.ballot().isAbove(Register.of(durable).promised())) {
                 addFinding(from + " sends " + vote + " on " + key + ", but its disk has " + durable);
             }
         }

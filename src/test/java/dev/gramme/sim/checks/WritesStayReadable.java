@@ -9,7 +9,6 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
-import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * durable on at least one node. So the checker finds at once what a read would reveal in few seeds only.
  */
 public final class WritesStayReadable extends LiveChecker {
-    private record AcknowledgedWrite(Key key, Dot dot, int w, boolean strict, long askedNanos) {}
+    private record AcknowledgedWrite(Key key, Dot dot, int w, boolean strict, long askedNanos, long answeredNanos) {}
 
     private final SimCluster cluster;
     private final SortedMap<Integer, List<AcknowledgedWrite>> byPartition = new TreeMap<>();
@@ -36,13 +35,12 @@ public final class WritesStayReadable extends LiveChecker {
     }
 
     public void answered(NodeId by, PutCommand command, PutOutcome outcome, long askedNanos) {
-        if (!(outcome instanceof PutOutcome.Written written)
-                || cluster.history().maxUnforcedNanos() > 0) {
+        if (!(outcome instanceof PutOutcome.Written written)) {
             return;
         }
         int w = cluster.quorums().ofWrite(command.options());
         AcknowledgedWrite write = new AcknowledgedWrite(
-                command.key(), written.dot(), w, command.options().strict(), askedNanos);
+                command.key(), written.dot(), w, command.options().strict(), askedNanos, nowNanos());
         int partition = cluster.partitionOf(command.key());
         byPartition.computeIfAbsent(partition, p -> new ArrayList<>()).add(write);
         for (NodeProcess reader : readers()) {
@@ -69,14 +67,12 @@ public final class WritesStayReadable extends LiveChecker {
      * change is under way.
      */
     public void hintsDelivered() {
-        if (cluster.history().anyDiskLost()) {
-            return;
-        }
+
         Ring ring = cluster.rings().settled();
         byPartition.forEach((partition, writes) -> writes.forEach(write -> {
             List<NodeId> owners = ring.owners(partition);
             List<NodeId> holders = holders(write, owners, null);
-            if (holders.size() < Math.min(write.w, owners.size())) {
+            if (mustSurvive(write) && holders.size() < Math.min(write.w, owners.size())) {
                 addFinding(
                         write,
                         "was written at W=" + write.w + ", but of its owners " + owners + " only " + holders
@@ -112,9 +108,7 @@ public final class WritesStayReadable extends LiveChecker {
                         dropper,
                         "when " + dropper + " dropped the partition");
             }
-            int lostDisks = cluster.history().nodesWith(History.Loss.SILENT, write.askedNanos, Long.MAX_VALUE)
-                    + (cluster.history().survivesWipes(1, write.askedNanos) ? 0 : 1);
-            if (lostDisks < write.w && holders(write, null, dropper).isEmpty()) {
+            if (mustSurvive(write) && holders(write, null, dropper).isEmpty()) {
                 addFinding(write, "is on no disk", "when " + dropper + " dropped partition " + partition);
             }
         }
@@ -137,9 +131,8 @@ public final class WritesStayReadable extends LiveChecker {
     private void checkReadable(
             AcknowledgedWrite write, int partition, NodeId reader, Ring ring, @Nullable NodeId without, String when) {
         if (!write.strict
-                || cluster.history().anySilentLoss()
-                || !cluster.history().survivesWipes(write.w, write.askedNanos)
-                || !cluster.history().survivesRemovals(write.w, write.askedNanos)) {
+                || !judges(cluster.history()
+                        .excuseForMissing(write.w, write.askedNanos, write.answeredNanos, nowNanos()))) {
             return;
         }
         List<NodeId> owners = ring.owners(partition);
@@ -150,6 +143,7 @@ public final class WritesStayReadable extends LiveChecker {
                 .filter(owner -> !holders.contains(owner))
                 .filter(owner -> owner.equals(without)
                         || !(cluster.hasFoundedAgain(owner)
+                                || cluster.pool().isDestroyed(owner)
                                 || cluster.rollbacks().awaitsVerdict(owner)
                                 || cluster.node(owner)
                                         .disk()
@@ -177,8 +171,7 @@ public final class WritesStayReadable extends LiveChecker {
         for (SimNode node : cluster.nodes()) {
             if ((among == null || among.contains(node.id()))
                     && !node.id().equals(without)
-                    && node.disk()
-                            .durable()
+                    && node.stored()
                             .mergedState(write.key)
                             .context()
                             .join(cluster.history().purgedStates().context(write.key))
@@ -191,5 +184,9 @@ public final class WritesStayReadable extends LiveChecker {
 
     private void addFinding(AcknowledgedWrite write, String what, String when) {
         addFinding(write.dot + " of " + write.key + " " + what + " " + when);
+    }
+
+    private boolean mustSurvive(AcknowledgedWrite write) {
+        return judges(cluster.history().excuseForLosing(write.w, write.askedNanos, write.answeredNanos));
     }
 }

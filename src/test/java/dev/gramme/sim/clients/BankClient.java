@@ -58,7 +58,7 @@ public final class BankClient {
     private final Randomness random;
     private final boolean isMain;
     private final List<Key> accounts;
-    private final TransactionsAreSerializable history = new TransactionsAreSerializable();
+    private final TransactionsAreSerializable history;
 
     /** Keys that one transfer creates, so that keys without a value are locked too. */
     private final List<Key> receipts = new ArrayList<>();
@@ -71,6 +71,8 @@ public final class BankClient {
         this.cluster = cluster;
         this.timeline = cluster.timeline();
         this.random = cluster.random().fork("bank");
+        this.history = new TransactionsAreSerializable(
+                cluster.history()::mayHaveLostVotes, cluster.history().tally());
         this.isMain = cluster.workload().equals(Workload.BANK);
         this.accounts = IntStream.range(0, ACCOUNTS)
                 .mapToObj(number -> cluster.key(Bucket.STRONG, "bank", number))
@@ -330,7 +332,7 @@ public final class BankClient {
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
             NoLockIsLeft.await(cluster).forEach(history::report);
         }
-        return cluster.history().mayHaveLostVotes() ? List.of() : history.violations();
+        return history.violations();
     }
 
     private void readAtLast(List<Key> keys) {

@@ -89,6 +89,7 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
 
     @Override
     public Uni<PutOutcome> renew(Renewal renewal) {
+        long asked = cluster.timeline().nowNanos();
         return Uni.createFrom()
                 .emitter(reply -> process.renew(renewal, outcome -> {
                     written = null;
@@ -96,7 +97,7 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
                         written = earlier(renewal.replicaState(), done);
                         PutCommand repeated = new PutCommand(
                                 renewal.key(), CausalContext.EMPTY, 0, Content.delete(), renewal.options());
-                        cluster.acknowledgements().answered(process.node(), repeated, written);
+                        cluster.acknowledgements().answered(process.node(), repeated, written, asked);
                     }
                     reply.complete(outcome);
                 }));

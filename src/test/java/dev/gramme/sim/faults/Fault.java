@@ -1,12 +1,11 @@
 package dev.gramme.sim.faults;
 
-import dev.gramme.sim.Scenario;
 import java.util.List;
 
 /**
  * The faults that the simulator injects.
  *
- * <p>A fault marked "named scenarios only" is never part of {@link Scenario#SWARM}. A fault marked "first loss only"
+ * <p>{@link dev.gramme.sim.Swarm} says which of them go together. A fault marked "first loss only"
  * does nothing once a disk has lost data, because no store can keep what all its disks have lost.
  */
 public enum Fault {
@@ -18,9 +17,9 @@ public enum Fault {
     DELAY,
     /** Messages overtake each other. */
     REORDER,
-    /** Some delivered messages arrive again many seconds later. Named scenarios only. */
+    /** Some delivered messages arrive again many seconds later. */
     LATE_COPIES,
-    /** Every message takes as long as between continents, also after healing. Named scenarios only. */
+    /** Every message takes as long as between continents, also after healing. */
     HIGH_LATENCY("FAR_APART"),
     /** The network splits into two halves. */
     SPLIT("HALVES"),
@@ -30,7 +29,7 @@ public enum Fault {
     FLAPPING,
     /** Messages pass in one direction only between some nodes and all others. */
     ONE_WAY,
-    /** The connections of a node stall, then deliver everything at once. Named scenarios only. */
+    /** The connections of a node stall, then deliver everything at once. */
     STALLED_CONNECTIONS,
     /** A process crashes, loses what it had not forced, and starts again later. */
     CRASH,
@@ -44,14 +43,14 @@ public enum Fault {
     WIPE_ONCE("LOSE_DISK"),
     /**
      * A process crashes and comes back with an empty disk, again and again. Each time all nodes are up, all partitions
-     * complete and all hints delivered. Named scenarios only.
+     * complete and all hints delivered.
      */
     WIPE_REPEATEDLY("WIPE_DISKS"),
-    /** The founding node loses its disk while others join it and clients write. Named scenarios only. */
+    /** The founding node loses its disk while others join it and clients write. */
     WIPE_FOUNDER("WIPE_FIRST"),
     /**
      * The founding node loses its disk after others have joined it. It has no seeds, so it founds its cluster a second
-     * time. A client writes to it until it hears from the others. Named scenarios only.
+     * time. A client writes to it until it hears from the others.
      */
     SECOND_FOUNDING("FIRST_ALONE"),
     /** A process crashes and loses all hints. First loss only. */
@@ -60,18 +59,18 @@ public enum Fault {
     ROLL_BACK_DISK,
     /**
      * A disk is restored from a snapshot while one member has missed the latest writes and another is paused. The node
-     * crashes before its verdict. After the rebuild, the snapshot is restored again. Named scenarios only.
+     * crashes before its verdict. After the rebuild, the snapshot is restored again.
      */
     RESTORE_SNAPSHOT,
-    /** The same with a snapshot that was taken after a clean stop. Named scenarios only. */
+    /** The same with a snapshot that was taken after a clean stop. */
     RESTORE_CLEAN_SNAPSHOT,
-    /** A disk is restored from a snapshot, and the only member that can tell returns later. Named scenarios only. */
+    /** A disk is restored from a snapshot, and the only member that can tell returns later. */
     LATE_WITNESS,
-    /** All disks are restored at once, from snapshots of different moments. Named scenarios only. */
+    /** All disks are restored at once, from snapshots of different moments. */
     RESTORE_ALL_SNAPSHOTS,
     /**
      * A data directory is copied after a clean stop. Later the copy replaces the directory, and the node can see that
-     * it is a copy. First loss only; named scenarios only.
+     * it is a copy. First loss only.
      */
     RESTORE_DISK_IMAGE("PUT_BACK_IMAGE"),
     /** Bits flip in the files of a node, so that checksums fail. First loss only. */
@@ -83,9 +82,9 @@ public enum Fault {
     FLIP_MEMORY_BITS("FLIP_ABOVE_CHECKSUM"),
     /** One node or the whole cluster is backed up, and the backup is restored a while later. */
     RESTORE_BACKUP,
-    /** The head of a stream goes back to an earlier page, or is lost entirely. Named scenarios only. */
+    /** The head of a stream goes back to an earlier page, or is lost entirely. */
     LOSE_STREAM_HEAD,
-    /** A stream is disabled while clients write. Named scenarios only. */
+    /** A stream is disabled while clients write. */
     END_STREAM,
     /** A process is down for most of the run. */
     LONG_ABSENCE,
@@ -127,21 +126,21 @@ public enum Fault {
     COMMIT_ON_BOTH_SIDES,
     /**
      * One or more members go down and are removed from the ring by force. They return with their disks, and reach each
-     * other before they reach the rest. Named scenarios only.
+     * other before they reach the rest.
      */
     RETURN_AFTER_REMOVAL,
-    /** Some nodes begin with a released program and are upgraded one after another. Named scenarios only. */
+    /** Some nodes begin with a released program and are upgraded one after another. */
     ROLLING_UPGRADE,
-    /** A proposer pauses for nearly the whole run, while a forwarded write waits there. Named scenarios only. */
+    /** A proposer pauses for nearly the whole run, while a forwarded write waits there. */
     LONG_PAUSE,
     /**
      * Two nodes pause one after the other, each for long enough to be suspected but not to be declared down. The first
-     * node of the cluster never pauses. Named scenarios only.
+     * node of the cluster never pauses.
      */
     PAUSES_IN_TURN,
 
     /**
-     * Each zone is a site, with a round trip of 120 or 300 ms between them, also after healing. Named scenarios only.
+     * Each zone is a site, with a round trip of 120 or 300 ms between them, also after healing.
      */
     FAR_ZONES,
 
@@ -158,7 +157,7 @@ public enum Fault {
     LAGGING_SITES,
     /**
      * Two members miss some seconds of writes. Then the other site is destroyed, or two other members if there is only
-     * one site. An operator removes them by force, and the stale members return. Named scenarios only.
+     * one site. An operator removes them by force, and the stale members return.
      */
     LOSE_SITE,
     /** The size of the StatefulSet changes, at times to less than N. See {@link #OF_PODS}. */
@@ -175,24 +174,24 @@ public enum Fault {
     FLAKY_API,
     /** One pod becomes three, a joining pod dies, and the set is stopped while it shrinks. */
     INTERRUPT_SCALING,
-    /** A bucket becomes strong and streams begin while a member is cut off and takes writes. Named scenarios only. */
+    /** A bucket becomes strong and streams begin while a member is cut off and takes writes. */
     MISS_NEW_BUCKETS,
-    /** An operator who sees only readiness gives each node an empty disk in turn. Named scenarios only. */
+    /** An operator who sees only readiness gives each node an empty disk in turn. */
     DRAIN_IN_TURN,
-    /** N goes from 1 to 3, 6, 3 and 1, and some of these changes are cancelled first. Named scenarios only. */
+    /** N goes from 1 to 3, 6, 3 and 1, and some of these changes are cancelled first. */
     CHANGE_REPLICAS,
-    /** A third of the versions sent to replicas get lost, so many writes lie on a bare quorum. Named scenarios only. */
+    /** A third of the versions sent to replicas get lost, so many writes lie on a bare quorum. */
     LOSE_VERSIONS,
-    /** One wall clock is days or decades off for a while, at times across a restart. Named scenarios only. */
+    /** One wall clock is days or decades off for a while, at times across a restart. */
     WRONG_CLOCK,
-    /** All wall clocks are set forwards or back by hours, at once. Named scenarios only. */
+    /** All wall clocks are set forwards or back by hours, at once. */
     CLOCKS_STEP,
-    /** One node, and then all, run on the volumes of another installation for a while. Named scenarios only. */
+    /** One node, and then all, run on the volumes of another installation for a while. */
     FOREIGN_VOLUMES,
-    /** A member gets another zone. Named scenarios only. */
+    /** A member gets another zone. */
     CHANGE_ZONE;
 
-    /** With any of these, the cluster follows a StatefulSet. Named scenarios only. */
+    /** With any of these, the cluster follows a StatefulSet. */
     public static final List<Fault> OF_PODS =
             List.of(SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, STALL_PODS, FLAKY_API, INTERRUPT_SCALING);
 

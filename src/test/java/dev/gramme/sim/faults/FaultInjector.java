@@ -33,13 +33,14 @@ public final class FaultInjector {
     private final RingChangeInjector ringChanges;
     private final SiteFaults sites;
     private final FileFaults files;
+    private final SortedSet<Fault> injected = new TreeSet<>();
     private boolean healed;
 
-    public FaultInjector(SimCluster cluster, SortedSet<Fault> faults) {
+    public FaultInjector(SimCluster cluster) {
         this.cluster = cluster;
         this.timeline = cluster.timeline();
         this.random = cluster.random().fork("chaos");
-        this.faults = faults;
+        this.faults = new TreeSet<>(cluster.scenario().faults());
         this.sites = new SiteFaults(cluster, () -> healed);
         this.files = new FileFaults(cluster);
         this.ringChanges = new RingChangeInjector(cluster, () -> healed);
@@ -47,6 +48,24 @@ public final class FaultInjector {
 
     public RingChangeInjector ringChanges() {
         return ringChanges;
+    }
+
+    public SortedSet<Fault> injected() {
+        return injected;
+    }
+
+    /** Begins only the faults under which each step of a script still succeeds. */
+    public void disturbMessages() {
+        cluster.network()
+                .conditions(new NetworkConditions(
+                        0,
+                        faults.contains(Fault.DUPLICATE) ? 0.1 : 0,
+                        0,
+                        Timeline.MILLI,
+                        faults.contains(Fault.REORDER),
+                        0.5,
+                        0,
+                        false));
     }
 
     public void begin() {
@@ -68,6 +87,7 @@ public final class FaultInjector {
             // Each fault has a random stream of its own, so that removing one from a scenario does not shift the
             // others.
             Randomness dice = random.fork("episodes of " + fault.stream());
+            injected.add(fault);
             if (fault == Fault.FLAPPING) {
                 flap(new NetworkSplit(pickNodes(dice, 1), false), dice);
             } else if (fault == Fault.PAUSES_IN_TURN) {
@@ -103,6 +123,7 @@ public final class FaultInjector {
             } else if (fault == Fault.RETURN_AFTER_REMOVAL) {
                 new ReturningMembers(cluster, () -> healed).begin(dice);
             } else if (fault != Fault.CLEAN_RESTART || !faults.contains(Fault.CUT_SITE)) {
+                injected.remove(fault);
                 repeat(fault, dice);
             }
         }
@@ -123,11 +144,12 @@ public final class FaultInjector {
 
     private void wipeWhileOthersJoin(SimNode founder, Randomness dice) {
         AcceptedLosses.ofAllPartitions(cluster);
-        cluster.history().recordLostVotes();
+
         ringChanges.growTo(GROWN_NODES, dice);
-        ringChanges.whenChanging(() -> timeline.after(
-                dice.exponential(100 * Timeline.MILLI),
-                () -> applyFor(dice.exponential(Timeline.SECOND), founder::wipeDisk, founder::start)));
+        ringChanges.whenChanging(() -> timeline.after(dice.exponential(100 * Timeline.MILLI), () -> {
+            cluster.history().recordLostVotes(timeline.nowNanos());
+            applyFor(dice.exponential(Timeline.SECOND), founder::wipeDisk, founder::start);
+        }));
     }
 
     private void pauseForLong(SimNode proposer) {
@@ -186,6 +208,7 @@ public final class FaultInjector {
         timeline.after(dice.exponential(3 * Timeline.SECOND), () -> {
             if (!healed) {
                 long nanos = 100 * Timeline.MILLI + dice.exponential(3 * Timeline.SECOND);
+                injected.add(fault);
                 inject(fault, dice, nanos);
                 timeline.after(nanos, () -> repeat(fault, dice));
             }
@@ -315,6 +338,9 @@ public final class FaultInjector {
             applyFor(nanos / 4, next::stopCleanly, next::start);
             cluster.olderPrograms().upgrade(next.id());
             cluster.reached(RareCase.NODE_UPGRADED);
+            if (older.size() == 1) {
+                cluster.history().recordUpgraded(timeline.nowNanos());
+            }
         }
     }
 
@@ -409,7 +435,7 @@ public final class FaultInjector {
         List<SimNode> nodes = new ArrayList<>(cluster.nodes());
         dice.shuffle(nodes);
         SortedSet<NodeId> picked = new TreeSet<>();
-        nodes.subList(0, count).forEach(n -> picked.add(n.id()));
+        nodes.stream().limit(count).forEach(n -> picked.add(n.id()));
         return picked;
     }
 

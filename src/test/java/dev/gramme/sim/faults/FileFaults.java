@@ -39,7 +39,8 @@ final class FileFaults {
     }
 
     void failReads(List<SimNode> nodes, long nanos) {
-        cluster.history().recordReadErrors();
+        long nowNanos = cluster.timeline().nowNanos();
+        cluster.history().recordReadErrors(nowNanos, nowNanos + nanos);
         for (SimNode node : nodes) {
             failVolume(node, true);
             after(nanos, () -> failVolume(node, false));
@@ -57,6 +58,7 @@ final class FileFaults {
         if (!beginLoss(node)) {
             return;
         }
+        cluster.history().recordReadErrors(cluster.timeline().nowNanos(), Long.MAX_VALUE);
         int turn = dice.below(Others.values().length);
         Ring ring = cluster.rings().settled();
         int[] owned = IntStream.range(0, ring.partitions())
@@ -120,6 +122,7 @@ final class FileFaults {
             if (node.isUp() && beginLoss(node)) {
                 node.crash();
                 node.note("has truncated files");
+                cluster.reached(RareCase.FILES_TRUNCATED);
                 older.keySet().removeIf(partition -> generations[partition] != disk.generation(partition));
                 older.replaceAll((partition, states) -> usesOlderVersion(node, partition) ? states : new TreeMap<>());
                 disk.truncate(older);

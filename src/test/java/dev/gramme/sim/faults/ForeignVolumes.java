@@ -30,12 +30,14 @@ final class ForeignVolumes {
 
     private final SimCluster cluster;
     private final SimCluster other;
+    private final List<SimNode> machines;
     private final BooleanSupplier healed;
     private final Set<Long> ownRequests = new HashSet<>();
 
     ForeignVolumes(SimCluster cluster, BooleanSupplier healed) {
         this.cluster = cluster;
         this.other = cluster.twin();
+        this.machines = cluster.nodes();
         this.healed = healed;
     }
 
@@ -70,12 +72,12 @@ final class ForeignVolumes {
     }
 
     private void repeat(Randomness dice, boolean onAll) {
-        for (SimNode node : onAll ? cluster.nodes() : List.of(dice.pick(cluster.nodes()))) {
+        for (SimNode node : onAll ? machines : List.of(dice.pick(machines))) {
             long nanos = dice.between(1_500, 4_000) * Timeline.MILLI;
-            after(Timeline.SECOND, node::crash);
+            after(Timeline.SECOND, node::unmount);
             after(Timeline.SECOND + Timeline.MILLI, other.node(node.id())::start);
             after(Timeline.SECOND + nanos, other.node(node.id())::crash);
-            after(Timeline.SECOND + nanos + REMOUNT_NANOS, node::start);
+            after(Timeline.SECOND + nanos + REMOUNT_NANOS, node::mount);
         }
         if (!onAll) {
             after(6 * Timeline.SECOND, () -> repeat(dice, /* onAll= */ true));

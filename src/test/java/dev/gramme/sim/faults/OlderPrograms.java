@@ -9,6 +9,8 @@ import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.compat.OlderCatalogue;
 import dev.gramme.protocol.message.DiskMark;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.Scenario;
+import dev.gramme.sim.Swarm;
 import dev.gramme.sim.engine.Randomness;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,12 +35,15 @@ public final class OlderPrograms {
 
     private final boolean isMixed;
 
-    /** @param isMixed whether some of {@code nodes} begin with an older program */
-    public OlderPrograms(boolean isMixed, List<NodeId> nodes, Randomness dice) {
-        this.isMixed = isMixed;
+    public OlderPrograms(Scenario scenario, List<NodeId> nodes, Randomness dice) {
+        this.isMixed = scenario.has(Fault.ROLLING_UPGRADE);
         if (isMixed) {
-            nodes.stream().filter(node -> dice.chance(0.6)).forEach(node -> formats.put(node, dice.pick(RELEASED)));
-            formats.putIfAbsent(nodes.getFirst(), MessageCodec.RELEASED_FORMAT);
+            List<Integer> able = RELEASED.stream()
+                    .filter(format -> format >= Swarm.oldestFormatFor(scenario))
+                    .toList();
+            List<Integer> inUse = able.subList(dice.below(able.size()), able.size());
+            nodes.stream().filter(node -> dice.chance(0.6)).forEach(node -> formats.put(node, dice.pick(inUse)));
+            formats.put(dice.pick(nodes), inUse.getFirst());
         }
     }
 
@@ -122,6 +127,10 @@ public final class OlderPrograms {
 
     /** Returns the context that clients get. While programs differ, it has to be one that each of them understands. */
     public CausalContext forClients(CausalContext context) {
-        return isMixed ? context.vector() : context;
+        return allUnderstand(Formats.RANGES) ? context : context.vector();
+    }
+
+    public boolean allUnderstand(int format) {
+        return formats.values().stream().allMatch(newest -> newest >= format);
     }
 }

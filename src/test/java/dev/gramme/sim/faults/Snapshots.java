@@ -62,7 +62,7 @@ final class Snapshots {
         stale.crash();
         after(1_000, () -> {
             current.pause();
-            restored.rollBackDisk(Witnesses.ALL);
+            restored.rollBackDisk(isOnlyFault() ? Witnesses.ALL : witnessesOf(restored));
             restored.loseMarksFor(2_500 * Timeline.MILLI);
             restored.start();
             new SingleNodeWriter(cluster, restored).burst(8);
@@ -101,7 +101,7 @@ final class Snapshots {
         after(500, () -> takeSnapshot(dice.chance(0.5)));
         after(1_000 + WITNESSED_MILLIS, () -> {
             witness.crash();
-            restored.rollBackDisk(Witnesses.SOME);
+            restored.rollBackDisk(isOnlyFault() ? Witnesses.SOME : Witnesses.UNCERTAIN);
             restored.start();
             others.forEach(SimNode::start);
         });
@@ -114,10 +114,15 @@ final class Snapshots {
         after(500, () -> takeSnapshot(dice.chance(0.5)));
         others.forEach(node -> after(1_000 + WITNESSED_MILLIS + dice.between(0, 2_000), node::snapshotDisk));
         after(4_000 + WITNESSED_MILLIS, () -> {
-            restored.rollBackDisk(Witnesses.SOME);
+            restored.rollBackDisk(isOnlyFault() ? Witnesses.SOME : Witnesses.UNCERTAIN);
             others.forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
             cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
         });
+    }
+
+    /** Other faults may keep the marks from reaching the witnesses that a script has planned. */
+    private boolean isOnlyFault() {
+        return cluster.scenario().faults().size() == 1;
     }
 
     private boolean sharesPartition(SimNode other) {

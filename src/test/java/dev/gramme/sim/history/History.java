@@ -23,8 +23,11 @@ public final class History {
     public enum Loss {
         /** The process crashed before it had forced its last writes. */
         UNFORCED_WRITES,
-        /** The disk lost some or all of its data, and the node does not know it. */
+        /** The disk was destroyed, or lost some of its data. */
         SILENT,
+        /** The disk returned to an earlier state, and the node may rely on it before a witness tells it. */
+        UNWITNESSED_ROLLBACK,
+
         /**
          * The disk was replaced by an empty one or a snapshot, and the node knows it before it relies on the disk. This
          * happens only when no earlier loss is left to repair.
@@ -50,11 +53,15 @@ public final class History {
     private final List<ListedPage> listedPages = new ArrayList<>();
     private final List<BulkDeletion> bulkDeletions = new ArrayList<>();
     private final List<LossEvent> losses = new ArrayList<>();
-    private boolean anyReadErrors;
+
     private final SortedMap<Key, List<StrongOperation>> strongOperations = new TreeMap<>();
     private final Map<Start, String> sitesOfLocalRequests = new HashMap<>();
+    /** The end of each period in which some disk had read errors, by its beginning. */
+    private final SortedMap<Long, Long> readErrors = new TreeMap<>();
+
     private boolean mixedPrograms;
-    private boolean mayHaveLostVotes;
+    private long upgradedNanos = Long.MAX_VALUE;
+    private long votesLostNanos = Long.MAX_VALUE;
 
     /**
      * @param replicas N
@@ -82,6 +89,15 @@ public final class History {
         return write.w() + read.r() > replicas
                 || (site != null
                         && site.equals(sitesOfLocalRequests.get(new Start(read.asked(), read.invokedNanos()))));
+    }
+
+    /** Records that the last older member has stopped for its upgrade. */
+    public void recordUpgraded(long nowNanos) {
+        upgradedNanos = nowNanos;
+    }
+
+    public boolean hadOlderMembers(long nanos) {
+        return mixedPrograms && nanos <= upgradedNanos;
     }
 
     public boolean hasMixedPrograms() {
@@ -136,15 +152,18 @@ public final class History {
     }
 
     /** Records a loss that strong buckets do not promise to survive. */
-    public void recordLostVotes() {
-        mayHaveLostVotes = true;
+    public void recordLostVotes(long nowNanos) {
+        votesLostNanos = Math.min(votesLostNanos, nowNanos);
     }
 
-    /** Returns whether a node has forgotten votes without knowing it, or a key has lost most of its owners. */
+    /** Returns when a node first forgot votes without knowing it, or a key lost most of its owners, if ever. */
+    public long votesLostNanos() {
+        return votesLostNanos;
+    }
+
+    /** Returns whether {@link #votesLostNanos} has come. */
     public boolean mayHaveLostVotes() {
-        return mayHaveLostVotes
-                || (replicas == 1 && anyDiskLost())
-                || 2 * nodesWith(Loss.REMOVED, 0, Long.MAX_VALUE) > replicas;
+        return votesLostNanos < Long.MAX_VALUE;
     }
 
     public void add(ListedPage page) {
@@ -165,14 +184,44 @@ public final class History {
 
     public void recordLoss(NodeId node, Loss loss, long nowNanos) {
         losses.add(new LossEvent(node, loss, nowNanos));
+        if (loss == Loss.UNWITNESSED_ROLLBACK
+                || (replicas == 1 && anyDiskLost())
+                || 2 * nodesWith(Loss.REMOVED, 0, nowNanos) > replicas) {
+            recordLostVotes(nowNanos);
+        }
     }
 
-    public void recordReadErrors() {
-        anyReadErrors = true;
+    /** Returns why all {@code w} copies of a write that ran between these times may be gone; null if one is left. */
+    public @Nullable Excuse excuseForLosing(int w, long invokedNanos, long answeredNanos) {
+        int lostDisks = nodesWith(Loss.SILENT, invokedNanos, Long.MAX_VALUE) + (survivesWipes(1, invokedNanos) ? 0 : 1);
+        if (lostDisks >= w) {
+            return Excuse.COPIES_LOST;
+        }
+        return lostDisks + crashesBeforeSync(invokedNanos, answeredNanos) >= w ? Excuse.NOT_YET_SYNCED : null;
     }
 
-    public boolean anyReadErrors() {
-        return anyReadErrors;
+    /** Returns why a quorum that overlaps with that of such a write may miss it at {@code readNanos}; else null. */
+    public @Nullable Excuse excuseForMissing(int w, long invokedNanos, long answeredNanos, long readNanos) {
+        int lostDisks = nodesWith(Loss.SILENT, invokedNanos, readNanos)
+                + nodesWith(Loss.REMOVED, invokedNanos, readNanos)
+                + Math.min(1, nodesWith(Loss.WIPED_DISK, invokedNanos, readNanos));
+        if (lostDisks >= w || nodesWith(Loss.UNWITNESSED_ROLLBACK, invokedNanos, readNanos) > 0) {
+            return Excuse.COPIES_LOST;
+        }
+        return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;
+    }
+
+    private int crashesBeforeSync(long invokedNanos, long answeredNanos) {
+        long syncedNanos = Math.min(answeredNanos, Long.MAX_VALUE - maxUnforcedNanos) + maxUnforcedNanos;
+        return maxUnforcedNanos == 0 ? 0 : nodesWith(Loss.UNFORCED_WRITES, invokedNanos, syncedNanos);
+    }
+
+    public void recordReadErrors(long fromNanos, long toNanos) {
+        readErrors.merge(fromNanos, toNanos, Math::max);
+    }
+
+    public boolean hadReadErrors(long fromNanos, long toNanos) {
+        return readErrors.headMap(toNanos).values().stream().anyMatch(endNanos -> endNanos >= fromNanos);
     }
 
     public List<Write> writes() {

@@ -1,5 +1,6 @@
 package dev.gramme.sim.history;
 
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -94,6 +95,19 @@ public final class StrongOperation {
             shown = value;
             endedNanos = isDecided() ? nowNanos : Long.MAX_VALUE;
         }
+    }
+
+    /** Returns the operation as its client knew it at that time; empty if it had not begun. */
+    public Optional<StrongOperation> asOf(long nanos) {
+        if (invokedNanos > nanos) {
+            return Optional.empty();
+        }
+        StrongOperation known = new StrongOperation(name, kind, condition, invokedNanos);
+        known.sent();
+        if (endedNanos < nanos) {
+            known.answered(result, shown, endedNanos);
+        }
+        return Optional.of(known);
     }
 
     public boolean isDecided() {

@@ -2,8 +2,10 @@ package dev.gramme.sim.history;
 
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the operations that each checker has judged and excused, so that one which checks nothing is noticed. */
 public final class Tally {
@@ -32,8 +34,27 @@ public final class Tally {
         of(checker).excused.merge(excuse, 1L, Long::sum);
     }
 
+    /** Counts an operation as judged if it has no excuse, and returns whether that is so. */
+    public boolean judges(Class<?> checker, @Nullable Excuse excuse) {
+        if (excuse == null) {
+            judged(checker);
+        } else {
+            excused(checker, excuse);
+        }
+        return excuse == null;
+    }
+
     public long judgedBy(Class<?> checker) {
         return of(checker).judged;
+    }
+
+    /** Returns the names of the checkers that have run, but judged nothing. */
+    public List<String> idleCheckers() {
+        return counts.keySet().stream()
+                .filter(checker -> judgedBy(checker) == 0)
+                .map(Class::getSimpleName)
+                .sorted()
+                .toList();
     }
 
     public void add(Tally other) {

@@ -32,7 +32,6 @@ import dev.gramme.sim.faults.FaultInjector;
 import dev.gramme.sim.history.Bucket;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -151,9 +150,7 @@ final class LossSimulation {
     private void disturb() {
         List<SimNode> owners = owners();
         if (dice.chance(0.4) && cluster.pool().hasRoom()) {
-            new FaultInjector(cluster, new TreeSet<>())
-                    .ringChanges()
-                    .growTo(cluster.nodes().size() + 1, dice);
+            new FaultInjector(cluster).ringChanges().growTo(cluster.nodes().size() + 1, dice);
         } else if (owners.size() > 1 && dice.chance(0.5)) {
             wipe(owners.getFirst());
         } else {

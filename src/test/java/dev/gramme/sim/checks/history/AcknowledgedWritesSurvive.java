@@ -2,11 +2,13 @@ package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Version;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that no acknowledged write is lost. At the end, each key must have the write itself or one that may replace
@@ -27,7 +29,10 @@ public final class AcknowledgedWritesSurvive implements Checker {
         List<String> found = new ArrayList<>();
         for (FinalState finalState : finalStates) {
             for (Write write : history.writes()) {
-                if (write.key().equals(finalState.key()) && !survives(write, finalState, history)) {
+                if (write.key().equals(finalState.key())
+                        && write.acknowledged()
+                        && history.tally().judges(getClass(), excuse(write, history))
+                        && !survives(write, finalState, history)) {
                     write.attempts().stream()
                             .filter(a -> a.acknowledged() && isBinding(a, history))
                             .findFirst()
@@ -68,16 +73,21 @@ public final class AcknowledgedWritesSurvive implements Checker {
     }
 
     private static boolean isBinding(Write.Attempt attempt, History history) {
-        long from = attempt.invokedNanos();
-        int wiped = history.survivesWipes(1, from) ? 0 : 1;
-        if (history.nodesWith(History.Loss.SILENT, from, Long.MAX_VALUE) + wiped >= attempt.w()) {
-            return false;
-        }
-        return history.maxUnforcedNanos() == 0
-                || history.nodesWith(
-                                History.Loss.UNFORCED_WRITES,
-                                from,
-                                attempt.answeredNanos() + history.maxUnforcedNanos())
-                        < attempt.w();
+        return excuse(attempt, history) == null;
+    }
+
+    private static @Nullable Excuse excuse(Write write, History history) {
+        return isBinding(write, history)
+                ? null
+                : excuse(
+                        write.attempts().stream()
+                                .filter(Write.Attempt::acknowledged)
+                                .findFirst()
+                                .orElseThrow(),
+                        history);
+    }
+
+    private static @Nullable Excuse excuse(Write.Attempt attempt, History history) {
+        return history.excuseForLosing(attempt.w(), attempt.invokedNanos(), attempt.answeredNanos());
     }
 }

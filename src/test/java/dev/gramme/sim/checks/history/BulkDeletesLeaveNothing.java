@@ -19,6 +19,7 @@ public final class BulkDeletesLeaveNothing implements Checker {
         for (BulkDeletion bulk : history.bulkDeletions()) {
             for (FinalState finalState : finalStates) {
                 if (bulk.isDone() && bulk.range().contains(finalState.key())) {
+                    history.tally().judged(getClass());
                     check(bulk, finalState, history, found);
                 }
             }

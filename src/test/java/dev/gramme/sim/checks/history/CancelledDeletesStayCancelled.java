@@ -1,6 +1,7 @@
 package dev.gramme.sim.checks.history;
 
 import dev.gramme.sim.history.BulkDeletion;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Write;
@@ -17,10 +18,12 @@ public final class CancelledDeletesStayCancelled implements Checker {
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
         for (BulkDeletion bulk : history.bulkDeletions()) {
-            if (bulk.mayHaveLostItsCancellation(history)) {
+            if (!bulk.isCancelled()
+                    || !history.tally()
+                            .judges(getClass(), bulk.mayHaveLostItsCancellation(history) ? Excuse.COPIES_LOST : null)) {
                 continue;
             }
-            if (bulk.isCancelled() && !bulk.isCancelledAtEnd()) {
+            if (!bulk.isCancelledAtEnd()) {
                 found.add(bulk + " was cancelled, and a node says at the end that it was not");
             }
             for (Write write : history.writes()) {

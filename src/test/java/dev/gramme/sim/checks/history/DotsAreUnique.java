@@ -8,6 +8,7 @@ import java.util.List;
 public final class DotsAreUnique implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
+        history.ledger().all().forEach(version -> history.tally().judged(getClass()));
         return List.copyOf(history.ledger().duplicateDots());
     }
 }

@@ -16,6 +16,10 @@ import java.util.List;
 public final class FailedWritesNeverAppear implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
+        history.tally()
+                .judged(
+                        getClass(),
+                        history.writes().stream().filter(Write::failedCertainly).count());
         List<String> found = new ArrayList<>();
         for (FinalState finalState : finalStates) {
             for (Version sibling : finalState.merged().siblings()) {

@@ -23,6 +23,7 @@ public final class ReachableQuorumsSucceed implements Checker {
                         history.writes().stream(), history.documents().additions())
                 .toList()) {
             for (Write.Attempt attempt : write.attempts()) {
+                history.tally().judged(getClass(), attempt.mustSucceed() ? 1 : 0);
                 if (attempt.mustSucceed()
                         && !(attempt.outcome() instanceof PutOutcome.Written)
                         && !isMistakenForAnother(write, attempt, history)) {
@@ -33,6 +34,7 @@ public final class ReachableQuorumsSucceed implements Checker {
         }
         for (Read read : Stream.concat(history.reads().stream(), history.documents().reads().stream())
                 .toList()) {
+            history.tally().judged(getClass(), read.mustSucceed() ? 1 : 0);
             if (read.mustSucceed() && !(read.outcome() instanceof GetOutcome.Read)) {
                 found.add(
                         "a get of " + read.key() + " could reach " + read.r() + " nodes but did not succeed: " + read);

@@ -19,6 +19,7 @@ import java.util.Map;
 public final class ReplicasConverge implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
+        history.tally().judged(getClass(), finalStates.size());
         List<String> found = new ArrayList<>();
         for (FinalState finalState : finalStates) {
             List<Version> purged = history.purgedStates().versions(finalState.key(), Long.MAX_VALUE);

@@ -3,19 +3,23 @@ package dev.gramme.sim.checks.history;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks read-your-writes and monotonic reads for strict quorums with R + W &gt; N, and for local quorums within each
  * site. A strict read must return every write that was acknowledged by a strict quorum before the read began, or a
  * write whose writer had seen it. This holds for the writes of all clients, and so for two reads in a row.
  *
- * <p>The checker skips simulations in which a node loses acknowledged data without knowing it.
+ * <p>It counts each pair of a read and an earlier write of its key.
  */
 public final class StrictReadsSeeWrites implements Checker {
     @Override
@@ -26,7 +30,8 @@ public final class StrictReadsSeeWrites implements Checker {
                 continue;
             }
             for (Write write : history.writes()) {
-                if (mustSee(read, write, history) && !shows(read, answer, write, history)) {
+                if (isDue(read, write, history, excuse -> history.tally().judges(getClass(), excuse))
+                        && !shows(read, answer, write, history)) {
                     String promise = read.client().equals(write.client()) ? "read-your-writes" : "monotonic reads";
                     found.add(promise + ": " + read.key() + " read through " + read.asked() + " by " + read.client()
                             + " at R="
@@ -40,17 +45,19 @@ public final class StrictReadsSeeWrites implements Checker {
     }
 
     static boolean mustSee(Read read, Write write, History history) {
+        return isDue(read, write, history, Objects::isNull);
+    }
+
+    private static boolean isDue(Read read, Write write, History history, Predicate<@Nullable Excuse> binds) {
         return read.strict()
                 && write.key().equals(read.key())
-                && !history.anySilentLoss()
-                && history.maxUnforcedNanos() == 0
                 && write.attempts().stream()
                         .anyMatch(a -> a.acknowledged()
                                 && a.strict()
+                                && a.answeredNanos() < read.invokedNanos()
                                 && history.quorumsMeet(a, read)
-                                && history.survivesWipes(a.w(), a.invokedNanos())
-                                && history.survivesRemovals(a.w(), a.invokedNanos())
-                                && a.answeredNanos() < read.invokedNanos());
+                                && binds.test(history.excuseForMissing(
+                                        a.w(), a.invokedNanos(), a.answeredNanos(), read.answeredNanos())));
     }
 
     private static boolean shows(Read read, GetOutcome.Read answer, Write write, History history) {

@@ -48,6 +48,7 @@ public final class ValuesAreAsWritten implements Checker {
     }
 
     private static void check(List<Version> versions, String where, History history, List<String> found) {
+        history.tally().judged(ValuesAreAsWritten.class, versions.size());
         for (Version version : versions) {
             VersionLedger.KnownVersion known = history.ledger().require(version.dot());
             Version written = version.content().isStub() ? Stub.of(known.version()) : known.version();

@@ -31,6 +31,7 @@ public final class PodsFollowTheirSize {
     }
 
     void committed(RingPlan plan) {
+        cluster.history().tally().judged(getClass());
         if (!plan.excluded().isEmpty()
                 || sizes.within(RECENT_NANOS).stream().noneMatch(size -> matches(plan.after(), size))) {
             add("a ring of " + plan.after().memberIds() + " was committed at the sizes " + sizes.within(RECENT_NANOS));
@@ -48,6 +49,7 @@ public final class PodsFollowTheirSize {
 
     /** @param toldSize the last size that the pod was given */
     void stops(NodeProcess process, int toldSize, long waitedNanos) {
+        cluster.history().tally().judged(getClass());
         NodeId node = process.node();
         Ring ring = process.topology().settled();
         boolean hasData = ring.members().containsKey(node)

@@ -1,0 +1,183 @@
+package dev.gramme.sim;
+
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.faults.Fault;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Draws what a seed runs: any named scenario, plus a random subset of the features and of the faults (Groce et al.
+ * 2012, "Swarm Testing"). Most seeds add only a few, because many faults at once let hardly any request succeed.
+ */
+public final class Swarm {
+    private static final List<Double> FEATURE_SHARES = List.of(0.1, 0.2, 0.5);
+    private static final List<Double> FAULT_SHARES = List.of(0.02, 0.04, 0.08, 0.16);
+
+    /** These need a cluster or a workload of a certain shape, so they come with their scenarios. */
+    private static final Set<Fault> OF_SCENARIOS = EnumSet.of(
+            Fault.FAR_ZONES,
+            Fault.LOSE_SITE,
+            Fault.WIPE_FOUNDER,
+            Fault.SECOND_FOUNDING,
+            Fault.CHANGE_REPLICAS,
+            Fault.INTERRUPT_SCALING,
+            Fault.MISS_NEW_BUCKETS,
+            Fault.LOSE_STREAM_HEAD,
+            Fault.END_STREAM);
+
+    private static final Set<Fault> OF_SITES = EnumSet.of(Fault.CUT_SITE, Fault.CRASH_SITE, Fault.LAGGING_SITES);
+
+    /** An operator's changes of the ring. A StatefulSet would undo them. */
+    private static final Set<Fault> RING_CHANGES = EnumSet.of(
+            Fault.JOIN,
+            Fault.LEAVE,
+            Fault.WEIGHT,
+            Fault.REPLACE,
+            Fault.REMOVE,
+            Fault.CANCEL,
+            Fault.SECOND_COMMIT,
+            Fault.COMMIT_ON_BOTH_SIDES,
+            Fault.CHANGE_ZONE,
+            Fault.RETURN_AFTER_REMOVAL);
+
+    /** Only the first of these destroys data in a run. */
+    private static final Set<Fault> FIRST_LOSSES = EnumSet.of(
+            Fault.WIPE_ONCE,
+            Fault.LOSE_HINTS,
+            Fault.ROLL_BACK_DISK,
+            Fault.RESTORE_DISK_IMAGE,
+            Fault.FLIP_STORED_BITS,
+            Fault.BAD_SECTORS,
+            Fault.TRUNCATE_FILES,
+            Fault.REPLACE,
+            Fault.REMOVE);
+
+    /** Each of these destroys as much as a cluster can bear. A further loss would leave nothing to check. */
+    private static final Set<Fault> SCRIPTED_LOSSES = EnumSet.of(
+            Fault.WIPE_REPEATEDLY,
+            Fault.WIPE_FOUNDER,
+            Fault.SECOND_FOUNDING,
+            Fault.RESTORE_SNAPSHOT,
+            Fault.RESTORE_CLEAN_SNAPSHOT,
+            Fault.LATE_WITNESS,
+            Fault.RESTORE_ALL_SNAPSHOTS,
+            Fault.RETURN_AFTER_REMOVAL,
+            Fault.LOSE_SITE,
+            Fault.DRAIN_IN_TURN,
+            Fault.EVICT_PODS);
+
+    private Swarm() {}
+
+    static Scenario draw(Randomness dice) {
+        Scenario scenario = dice.pick(Scenario.all());
+        double featureShare = dice.pick(FEATURE_SHARES);
+        double faultShare = dice.pick(FAULT_SHARES);
+        for (Feature feature : Feature.values()) {
+            if (dice.fork("feature " + feature).chance(share(feature, featureShare))) {
+                scenario = scenario.plus(feature);
+            }
+        }
+        List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+        faults.removeIf(
+                fault -> !dice.fork("fault " + fault).chance(fault == Fault.ROLLING_UPGRADE ? 0.15 : faultShare));
+        dice.shuffle(faults);
+        for (Fault fault : faults) {
+            scenario = fits(fault, scenario) ? scenario.plus(fault) : scenario;
+        }
+        return scenario;
+    }
+
+    /** Limits cost no CPU time, so seeds draw them often. Tiny queues are rare, since they refuse most requests. */
+    private static double share(Feature feature, double usual) {
+        return switch (feature) {
+            case SLOW_READS, SHORT_MEMORIES, SMALL_PAGES -> 0.4;
+            case TINY_QUEUES -> 0.04;
+            default -> usual;
+        };
+    }
+
+    private static boolean fits(Fault fault, Scenario scenario) {
+        if (OF_SCENARIOS.contains(fault)
+                || (OF_SITES.contains(fault) && scenario.sites() == 1)
+                || (scenario.hasPods() ? RING_CHANGES : Fault.OF_PODS).contains(fault)
+                || ((FIRST_LOSSES.contains(fault) || SCRIPTED_LOSSES.contains(fault)) && !bearsLoss(fault, scenario))) {
+            return false;
+        }
+        int nodes = scenario.nodes().low();
+        return switch (fault) {
+            case PAUSES_IN_TURN -> nodes >= 3;
+            case FOREIGN_VOLUMES -> nodes >= 3 && !scenario.hasPods();
+            case RETURN_AFTER_REMOVAL -> nodes > scenario.replicas();
+            default -> true;
+        };
+    }
+
+    private static boolean bearsLoss(Fault fault, Scenario scenario) {
+        return scenario.replicas() > 1
+                && Collections.disjoint(scenario.faults(), SCRIPTED_LOSSES)
+                && (FIRST_LOSSES.contains(fault)
+                        || (Collections.disjoint(scenario.faults(), FIRST_LOSSES)
+                                && scenario.nodes().low() >= 3
+                                && !scenario.changesReplicas()));
+    }
+
+    /** Returns how long a run must last for this fault to take its course. */
+    static int secondsFor(Fault fault) {
+        return switch (fault) {
+            case LONG_PAUSE, RETURN_AFTER_REMOVAL -> 26;
+            case RESTORE_DISK_IMAGE -> 18;
+            default -> 12;
+        };
+    }
+
+    /**
+     * Returns the oldest message format that supports all of a scenario. Buckets for documents and strong keys are set
+     * up as soon as the upgrade allows.
+     */
+    public static int oldestFormatFor(Scenario scenario) {
+        return IntStream.concat(
+                        scenario.features().stream().mapToInt(Swarm::formatOf),
+                        scenario.faults().stream().mapToInt(Swarm::formatOf))
+                .reduce(formatOf(scenario.workload()), Math::max);
+    }
+
+    private static int formatOf(Workload workload) {
+        return switch (workload) {
+            case SHORT_LIVED_VALUES, IDLE_KEYS, WITHOUT_CONTEXTS, LISTED -> Formats.LISTINGS;
+            case LISTS, CATALOGUE, TABLES, CHANGED_KEYS, HISTORY, INDEXED_ARRAYS -> Formats.CHANGES;
+            default -> Formats.FIRST;
+        };
+    }
+
+    private static int formatOf(Feature feature) {
+        return switch (feature) {
+            case SLOW_READS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS -> Formats.FIRST;
+            case BACKGROUND_DELETES -> Formats.LAST_DOTS;
+            case RECORDS -> Formats.RECORDS;
+            case INDEXES -> Formats.PROJECTIONS;
+            default -> Formats.TRANSACTIONS;
+        };
+    }
+
+    private static int formatOf(Fault fault) {
+        return switch (fault) {
+            case FAR_ZONES -> Formats.SITES;
+            case CHANGE_REPLICAS, CHANGE_ZONE, LOSE_SITE, END_STREAM, LOSE_STREAM_HEAD -> Formats.PLACEMENT;
+            case ROLL_BACK_DISK,
+                    RESTORE_SNAPSHOT,
+                    RESTORE_CLEAN_SNAPSHOT,
+                    LATE_WITNESS,
+                    RESTORE_ALL_SNAPSHOTS,
+                    BAD_SECTORS,
+                    FOREIGN_VOLUMES,
+                    MISS_NEW_BUCKETS,
+                    INTERRUPT_SCALING -> Formats.WITNESSES;
+            default -> Fault.OF_PODS.contains(fault) ? Formats.FOLLOWING : Formats.FIRST;
+        };
+    }
+}
