@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 
 /**
@@ -87,12 +88,12 @@ final class BucketRegistry {
      * Sets properties unless they are invalid. An {@link ControlEffect.BucketSet} answers the client in either case.
      *
      * @param members all nodes that have been heard of since this node started
-     * @param possiblyOlder members of the ring, which need not be among {@code members}
+     * @param possiblyOlder the members of the ring that may lack a format. They need not be among {@code members}
      */
     void set(
             ControlEvent.SetBucket set,
             SortedMap<NodeId, MemberDescriptor> members,
-            SortedSet<NodeId> possiblyOlder,
+            IntFunction<SortedSet<NodeId>> possiblyOlder,
             Now now,
             List<ControlEffect> effects) {
         ControlEffect.BucketSet answer = prepare(set, /* after= */ 0, members, possiblyOlder, now);
@@ -109,7 +110,7 @@ final class BucketRegistry {
     ControlEffect.BucketSet draft(
             ControlEvent.DraftBucket draft,
             SortedMap<NodeId, MemberDescriptor> members,
-            SortedSet<NodeId> possiblyOlder,
+            IntFunction<SortedSet<NodeId>> possiblyOlder,
             Now now) {
         BucketProperties asked = draft.properties();
         return prepare(new ControlEvent.SetBucket(draft.request(), asked), asked.time(), members, possiblyOlder, now);
@@ -125,7 +126,7 @@ final class BucketRegistry {
             ControlEvent.SetBucket set,
             long after,
             SortedMap<NodeId, MemberDescriptor> members,
-            SortedSet<NodeId> possiblyOlder,
+            IntFunction<SortedSet<NodeId>> possiblyOlder,
             Now now) {
         BucketProperties asked = set.properties();
         BucketProperties present = table.catalogue()
@@ -257,8 +258,10 @@ final class BucketRegistry {
      * when it comes back.
      */
     private static Optional<Objection> objectionToUnknown(
-            SortedMap<NodeId, MemberDescriptor> members, SortedSet<NodeId> possiblyOlder, BucketProperties asked) {
-        for (NodeId id : possiblyOlder) {
+            SortedMap<NodeId, MemberDescriptor> members,
+            IntFunction<SortedSet<NodeId>> possiblyOlder,
+            BucketProperties asked) {
+        for (NodeId id : possiblyOlder.apply(MessageCodec.formatFor(asked))) {
             if (!members.containsKey(id)) {
                 return Objection.of(
                         id + " has been down since this node started, and may run a version that does not support "

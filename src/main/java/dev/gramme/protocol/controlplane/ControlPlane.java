@@ -157,14 +157,16 @@ public final class ControlPlane {
                 effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
             case ControlEvent.Received(NodeId from, Message.PodPoll poll) ->
                 effects.addAll(sizeFollowing.received(from, poll, messages, now));
+            case ControlEvent.Received(NodeId from, Message.CataloguePage missed)
+            when view().serves(from) -> buckets.merge(missed, now, effects);
             case ControlEvent.Received received -> messages.receive(received.from(), received.message());
             case ControlEvent.Undeliverable undelivered ->
                 messages.undeliverable(undelivered.to(), undelivered.message());
             case ControlEvent.SelfChanged changed -> self.changed(changed);
             case ControlEvent.SetBucket set ->
-                buckets.set(set, messages.swim().records(), publisher.possiblyOlder(), now, effects);
+                buckets.set(set, messages.swim().records(), publisher::possiblyOlder, now, effects);
             case ControlEvent.DraftBucket draft ->
-                effects.add(buckets.draft(draft, messages.swim().records(), publisher.possiblyOlder(), now));
+                effects.add(buckets.draft(draft, messages.swim().records(), publisher::possiblyOlder, now));
             case ControlEvent.LearnBuckets agreed -> {
                 buckets.merge(new Message.CataloguePage(agreed.buckets()), now, effects);
                 effects.add(new ControlEffect.BucketSet(

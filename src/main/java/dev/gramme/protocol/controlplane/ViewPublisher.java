@@ -6,7 +6,6 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.clock.ClusterTime;
-import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.identity.Disputes;
 import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
@@ -88,10 +87,10 @@ final class ViewPublisher {
         return view;
     }
 
-    /** The members of the ring that are not known to run this version or a later one. */
-    SortedSet<NodeId> possiblyOlder() {
+    /** The members of the ring that are not known to understand this message format. */
+    SortedSet<NodeId> possiblyOlder(int format) {
         SortedSet<NodeId> members = new TreeSet<>(view.topology().members());
-        members.removeIf(id -> view.bootIds().containsKey(id) && view.understands(id, MessageCodec.FORMAT));
+        members.removeIf(id -> view.bootIds().containsKey(id) && view.understands(id, format));
         return members;
     }
 
@@ -193,8 +192,8 @@ final class ViewPublisher {
         for (NodeId member : topology.members()) {
             if (!bootIds.containsKey(member) && rollbackCheck.remembers(member)) {
                 bootIds.put(member, 0L);
-                if (Formats.DISK_MARKS < MessageCodec.FORMAT) {
-                    olderFormats.put(member, Formats.DISK_MARKS);
+                if (rollbackCheck.formatOf(member) < MessageCodec.FORMAT) {
+                    olderFormats.put(member, rollbackCheck.formatOf(member));
                 }
             }
         }

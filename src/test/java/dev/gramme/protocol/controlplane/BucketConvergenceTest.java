@@ -269,7 +269,11 @@ class BucketConvergenceTest {
         TreeMap<NodeId, MemberDescriptor> known = new TreeMap<>();
         members.forEach(member -> known.put(member.id(), member));
         registry.set(
-                new ControlEvent.SetBucket(1, asked), known, new TreeSet<>(known.keySet()), new Now(0, 1_000), effects);
+                new ControlEvent.SetBucket(1, asked),
+                known,
+                format -> new TreeSet<>(known.keySet()),
+                new Now(0, 1_000),
+                effects);
         return ((ControlEffect.BucketSet) effects.getLast()).error().isEmpty();
     }
 

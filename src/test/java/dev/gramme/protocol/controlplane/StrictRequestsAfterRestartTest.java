@@ -17,9 +17,11 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.AbsentMembers;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Gossip;
@@ -212,6 +214,28 @@ class StrictRequestsAfterRestartTest {
         assertEquals(
                 hasMark,
                 absent.objectionToStrong(BucketProperties.builder("b").build()).isEmpty());
+        assertEquals(hasMark, first.plane.view().newestFormatOfAll() >= MessageCodec.FORMAT);
+    }
+
+    @Test
+    void a_bucket_becomes_strong_while_a_member_has_been_down_since_version_0_6() {
+        cluster.startAll();
+        cluster.run(5_000);
+        List<PersistedTopology> kept = List.of(ringOnDisk(cluster, 1), ringOnDisk(cluster, 2));
+        IntStream.rangeClosed(1, 3).forEach(cluster::kill);
+        cluster.marksOnDisk.replaceAll(
+                (node, marks) -> new SavedMarks(marks.own(), marks.ofMembers(), new TreeMap<>()));
+        Process first = restart(cluster, 1, kept.get(0));
+        restart(cluster, 2, kept.get(1));
+        cluster.run(3_000);
+
+        first.handle(new ControlEvent.SetBucket(
+                1, BucketProperties.builder("b").policy(ConflictPolicy.STRONG).build()));
+
+        assertEquals(Formats.DISK_MARKS, first.plane.view().newestFormatOfAll());
+        assertTrue(first.effects.stream()
+                .anyMatch(effect -> effect instanceof ControlEffect.BucketSet set
+                        && set.error().isEmpty()));
     }
 
     @Test

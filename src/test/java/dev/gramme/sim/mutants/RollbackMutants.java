@@ -65,7 +65,7 @@ final class RollbackMutants {
     static final class ForgetsMarksOfOthers implements Tampering {
         @Override
         public SavedMarks marks(SavedMarks saved) {
-            return new SavedMarks(saved.own(), new TreeMap<>());
+            return new SavedMarks(saved.own(), new TreeMap<>(), new TreeMap<>());
         }
     }
 
@@ -73,7 +73,7 @@ final class RollbackMutants {
     static final class ForgetsOwnMarks implements Tampering {
         @Override
         public SavedMarks marks(SavedMarks saved) {
-            return new SavedMarks(List.of(), saved.ofMembers());
+            return new SavedMarks(List.of(), saved.ofMembers(), saved.formats());
         }
     }
 

@@ -77,10 +77,10 @@ final class MarkJournal {
         beginGenerationAfter(lost);
     }
 
-    void remember(NodeId member, DiskMark mark) {
+    void remember(NodeId member, DiskMark mark, int format) {
         DiskMark known = latest.of(member);
         if (!mark.equals(DiskMark.NONE) && !known.covers(mark)) {
-            change(latest.with(member, mark), /* isUrgent= */ !known.isOfSameRun(mark));
+            change(latest.with(member, mark, format), /* isUrgent= */ !known.isOfSameRun(mark));
         }
     }
 

@@ -74,6 +74,11 @@ public final class RollbackCheck {
         return !journal.durable().of(member).equals(DiskMark.NONE);
     }
 
+    /** Returns the newest message format that a {@linkplain #remembers remembered} member is known to understand. */
+    public int formatOf(NodeId member) {
+        return journal.durable().formatOf(member);
+    }
+
     public void logAdvanced() {
         if (!witnesses.isEmpty()) {
             journal.logAdvanced();
@@ -87,7 +92,8 @@ public final class RollbackCheck {
         }
         boolean isRolledBack = false;
         if (swim.senderKind(from, marks.bootId()) == SenderKind.MEMBER && marks.receiverBootId() == bootId) {
-            journal.remember(from, marks.own());
+            journal.remember(
+                    from, marks.own(), Objects.requireNonNull(swim.record(from)).wireFormat());
             MarkWitness witness = witnesses.get(from);
             if (witness != null) {
                 witness.heard(marks);
