@@ -22,6 +22,7 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.RequestJson;
 import dev.gramme.model.table.RequestTypes;
 import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.UsedTables;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.settings.NodeConfig;
@@ -67,6 +68,7 @@ public class Endpoint {
     private final RequestRunner requestRunner;
     private final RestLimits limits;
     private final IdempotencyKeys idempotencyKeys;
+    private final Tables tables;
 
     Endpoint(
             NodeConfig config,
@@ -76,6 +78,7 @@ public class Endpoint {
             RequestRunner requestRunner,
             RestLimits limits,
             IdempotencyKeys idempotencyKeys,
+            Tables tables,
             Instance<Operations> groups) {
         this.isOn = config.get(Settings.DYNAMODB);
         this.keys = keys;
@@ -84,6 +87,7 @@ public class Endpoint {
         this.requestRunner = requestRunner;
         this.limits = limits;
         this.idempotencyKeys = idempotencyKeys;
+        this.tables = tables;
         if (isOn) {
             groups.forEach(group -> operations.putAll(group.byName()));
         }
@@ -202,16 +206,17 @@ public class Endpoint {
         String invocation = Call.invocationOf(request);
         Bytes idempotencyKey = invocation == null ? idempotencyKeys.of(null) : idempotencyKeyOf(invocation, name, body);
         String region = signature == null ? DEFAULT_REGION : signature.region();
-        return operation
-                .apply(new Call(
-                        name,
-                        new Input(json),
-                        http,
-                        client,
-                        () -> signature == null ? access.client(http) : signer(request, signature, body),
-                        region,
-                        idempotencyKey,
-                        invocation == null ? 1 : Call.attemptOf(request)))
+        Call call = new Call(
+                name,
+                new Input(json),
+                http,
+                client,
+                () -> signature == null ? access.client(http) : signer(request, signature, body),
+                region,
+                idempotencyKey,
+                invocation == null ? 1 : Call.attemptOf(request),
+                new UsedTables());
+        return tables.ifStillLive(call, operation.apply(call))
                 .chain(answer -> Compression.reply(
                         WITHOUT_ANSWER.contains(name)
                                 ? new byte[0]

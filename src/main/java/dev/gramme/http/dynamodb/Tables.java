@@ -15,6 +15,7 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.table.UsedTables;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.catalogue.TableAgreement;
@@ -68,26 +69,35 @@ class Tables {
         this.auditLog = auditLog;
     }
 
-    /**
-     * Returns the table as this node knows it, or null. Each creation of a table name gets a new bucket, so several
-     * buckets may have the name's prefix.
-     */
+    /** Returns the table as this node knows it, or null. */
     @Nullable
     StoredTable find(String name) {
-        for (BucketProperties bucket : TableBuckets.inUse(TableBuckets.prefix(name), buckets.catalogue())
-                .reversed()) {
-            StoredTable table = in(bucket);
-            if (table != null) {
-                return table;
-            }
-        }
-        return null;
+        return new UsedTables().find(name, buckets.catalogue(), this::in);
     }
 
     /** For operations on items. Only a client with some permission for the table learns whether it exists. */
     StoredTable require(Call call, String name) {
         call.requireToSee(name);
-        return require(name, "Requested resource not found");
+        StoredTable table = call.tables().find(name, buckets.catalogue(), this::in);
+        if (table == null) {
+            throw new Refusal(Refusal.Kind.NOT_FOUND, "Requested resource not found");
+        }
+        return table;
+    }
+
+    /** Replaces the answer or the error of a call if one of its tables has been deleted by then. */
+    <T> Uni<T> ifStillLive(Call call, Uni<T> answer) {
+        return answer.onItemOrFailure().transformToUni((result, failure) -> {
+            try {
+                call.tables().requireLive(buckets.catalogue());
+            } catch (Refusal deleted) {
+                // If it were thrown, Mutiny would combine it with the failure.
+                return Uni.createFrom().failure(deleted);
+            }
+            return failure == null
+                    ? Uni.createFrom().item(result)
+                    : Uni.createFrom().failure(failure);
+        });
     }
 
     /** For operations on tables. */

@@ -117,7 +117,8 @@ class TransactOperations implements Operations {
                 call.authentication(),
                 call.region(),
                 call.idempotencyKey(),
-                call.attempt());
+                call.attempt(),
+                call.tables());
     }
 
     StoredTable strongTable(Call call, String name) {

@@ -10,6 +10,15 @@ public sealed interface ListCommand {
     /** Asks for a page of a listing, in one partition. */
     sealed interface Page extends ListCommand {
         RequestOptions options();
+
+        /** Returns the bucket whose keys are listed; empty for a listing of buckets. */
+        default String bucket() {
+            return switch (this) {
+                case Keys keys -> keys.range().bucket();
+                case Sorted sorted -> sorted.keys().bucket();
+                case Buckets buckets -> "";
+            };
+        }
     }
 
     /**

@@ -65,6 +65,12 @@ public final class TableBuckets {
         return bucket.startsWith('#' + PREFIX);
     }
 
+    /** Returns the table's bucket for that of one of its indexes, and any other bucket itself. */
+    public static String ofItems(String bucket) {
+        int end = isOfIndex(bucket) ? bucket.indexOf('#', 1) : -1;
+        return end < 0 ? bucket : bucket.substring(1, end);
+    }
+
     /** Returns the {@link #prefix} of a {@linkplain #isReserved reserved} name. */
     public static String prefixOf(String bucket) {
         return bucket.substring(0, bucket.lastIndexOf('.') + 1);

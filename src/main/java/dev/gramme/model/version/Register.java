@@ -19,13 +19,16 @@ import org.jspecify.annotations.Nullable;
  * @param lock null unless a transaction holds the key. It belongs to the accepted state too
  * @param changes the encoded writes that the bucket's change stream may not have published yet; empty unless the bucket
  *     has a stream with old and new values
+ * @param plainPast the plain versions that were deleted or replaced before the key's first proposal. A member that was
+ *     down may still hold them, and they must not pass for stray writes
  */
 public record Register(
         Ballot accepted,
         Ballot promised,
         Bytes requests,
         @Nullable KeyLock lock,
-        Bytes changes) {
+        Bytes changes,
+        CausalContext plainPast) {
     /** The dot of the tombstone that carries a promise for a key that was never written. */
     public static final Dot NEVER_WRITTEN = new Dot(0, 1);
 
@@ -42,7 +45,7 @@ public record Register(
     }
 
     public Register(Ballot accepted, Ballot promised, Bytes requests) {
-        this(accepted, promised, requests, null, Bytes.EMPTY);
+        this(accepted, promised, requests, null, Bytes.EMPTY, CausalContext.EMPTY);
     }
 
     /** Returns the register of a state. A state without one has accepted and promised nothing. */
@@ -53,7 +56,35 @@ public record Register(
     /** Returns the state that a proposer asks the owners to accept. */
     public static VersionSet proposed(
             Ballot ballot, Version version, Bytes requests, @Nullable KeyLock lock, Bytes changes) {
-        return alone(version).with(new Register(ballot, ballot, requests, lock, changes));
+        return alone(version).with(new Register(ballot, ballot, requests, lock, changes, CausalContext.EMPTY));
+    }
+
+    /** Returns the {@link #plainPast} of a proposal that follows this state. */
+    public static CausalContext plainPastAfter(VersionSet latest) {
+        if (isProposed(latest)) {
+            return of(latest).plainPast;
+        }
+        // Most keys have only a placeholder, and their first write should allocate nothing here.
+        if (latest.context().size() == 1 && latest.context().covers(NEVER_WRITTEN)) {
+            return CausalContext.EMPTY;
+        }
+        return latest.context()
+                .withoutDots(latest.siblings().stream().map(Version::dot).toList());
+    }
+
+    public static VersionSet withPlainPast(VersionSet proposed, CausalContext past) {
+        Register old = of(proposed);
+        return old.plainPast.equals(past)
+                ? proposed
+                : proposed.with(new Register(old.accepted, old.promised, old.requests, old.lock, old.changes, past));
+    }
+
+    public static VersionSet withoutPlainPast(VersionSet state) {
+        return withPlainPast(state, CausalContext.EMPTY);
+    }
+
+    public boolean hasPlainPast() {
+        return !plainPast.equals(CausalContext.EMPTY);
     }
 
     /** Returns the state after its owner has promised a ballot. */
@@ -61,7 +92,12 @@ public record Register(
         Register register = of(state);
         VersionSet carrier = state.isEmpty() ? alone(new Version(NEVER_WRITTEN, 0, Content.delete())) : state;
         return carrier.with(new Register(
-                register.accepted, register.promised.max(ballot), register.requests, register.lock, register.changes));
+                register.accepted,
+                register.promised.max(ballot),
+                register.requests,
+                register.lock,
+                register.changes,
+                register.plainPast));
     }
 
     /** Returns a state with nothing but this version. */
@@ -95,13 +131,14 @@ public record Register(
         if (!first.accepted.equals(second.accepted)) {
             return promising(first.accepted.isAbove(second.accepted) ? one : other, promised);
         }
-        // The other parts differ only if a fault has altered them.
+        // The other parts differ only if a fault has altered them, or an older member has dropped the plain past.
         Bytes requests = first.requests.compareTo(second.requests) >= 0 ? first.requests : second.requests;
         KeyLock lock = LOCK_ORDER.compare(first.lock, second.lock) >= 0 ? first.lock : second.lock;
         Bytes changes = first.changes.compareTo(second.changes) >= 0 ? first.changes : second.changes;
         return one.with(null)
                 .merge(other.with(null))
-                .with(new Register(first.accepted, promised, requests, lock, changes));
+                .with(new Register(
+                        first.accepted, promised, requests, lock, changes, first.plainPast.join(second.plainPast)));
     }
 
     @Override

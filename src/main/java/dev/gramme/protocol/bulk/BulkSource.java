@@ -3,7 +3,9 @@ package dev.gramme.protocol.bulk;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -108,7 +110,9 @@ public final class BulkSource {
     private ReplicaStatus statusFor(NodeId from, BulkRequest request, EventContext event) {
         Topology topology = event.cluster().view().topology();
         int partition = request.partition();
-        if (partition >= topology.settled().partitions() || !isWorthwhile(request)) {
+        if (partition >= topology.settled().partitions()
+                || !isWorthwhile(request)
+                || !canReadFiles(from, event.cluster())) {
             return ReplicaStatus.INCOMPLETE;
         }
         boolean maySend = request.ring() == topology.settled().hash()
@@ -116,6 +120,11 @@ public final class BulkSource {
                 && topology.owns(from, partition)
                 && event.cluster().view().serves(from);
         return maySend ? ReplicaStatus.OK : ReplicaStatus.NOT_OWNER;
+    }
+
+    /** Files are copied unchanged, whereas the pages of a transfer leave out what an older member can't read. */
+    private static boolean canReadFiles(NodeId receiver, ClusterState cluster) {
+        return !cluster.hasStrongBuckets() || cluster.view().understands(receiver, Formats.PLAIN_PASTS);
     }
 
     private boolean isWorthwhile(BulkRequest request) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A context has long ranges of such dots, a key has a sort key, or a state has a register.
  *   <li>A document has appended list elements, or a register has a transaction's lock or unpublished changes.
  *   <li>A state has the stub of an expired value.
+ *   <li>A register has a plain past.
  * </ol>
  *
  * @param states whether the keys have states; otherwise they have only digests
@@ -39,12 +40,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupPage(boolean states, List<Message.KeyState> keyStates, boolean complete) {
     /** The newest format. */
-    public static final int FORMAT = 5;
+    public static final int FORMAT = 6;
 
     private static final int FORMAT_WITHOUT_DOTS = 1;
     private static final int FORMAT_WITHOUT_RANGES = 2;
     private static final int FORMAT_WITHOUT_LISTS = 3;
     private static final int FORMAT_WITHOUT_STUBS = 4;
+    private static final int FORMAT_WITHOUT_PLAIN_PASTS = 5;
 
     private static final int CHECKSUM_BYTES = 4;
 
@@ -93,9 +95,12 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
 
     /** Returns the oldest format that can express the states. */
     private int format() {
+        if (keyStates.stream().anyMatch(each -> Register.of(each.state()).hasPlainPast())) {
+            return FORMAT;
+        }
         if (keyStates.stream()
                 .anyMatch(each -> each.state().hasStubs() || each.state().hasResentWrites())) {
-            return FORMAT;
+            return FORMAT_WITHOUT_PLAIN_PASTS;
         }
         int format = FORMAT_WITHOUT_DOTS;
         for (Message.KeyState each : keyStates) {

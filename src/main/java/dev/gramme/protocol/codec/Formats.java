@@ -195,5 +195,11 @@ public final class Formats {
     /** Bucket properties that are stored under a tag. */
     public static final int TAGGED_PROPERTIES = 16;
 
+    /** No new message: the ids of such members' requests say whether they know that the table was deleted. */
+    public static final int RETIRED_BUCKETS = 17;
+
+    /** The versions that a strong key had replaced before its first proposal. */
+    public static final int PLAIN_PASTS = 17;
+
     private Formats() {}
 }

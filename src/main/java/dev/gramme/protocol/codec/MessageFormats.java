@@ -115,7 +115,12 @@ final class MessageFormats {
         return max(
                 ofStatus(m.status()),
                 when(!m.fence().isNone() || m.page().hasRecords(), Formats.RECORDS),
-                when(m.page().hasDigestsOfPlainKeys(), Formats.STRONG_PAGES));
+                when(m.page().hasDigestsOfPlainKeys(), Formats.STRONG_PAGES),
+                when(
+                        m.page().keys().stream()
+                                .anyMatch(key -> key.state() instanceof VersionSet state
+                                        && Register.of(state).hasPlainPast()),
+                        Formats.PLAIN_PASTS));
     }
 
     private static int when(boolean isNeeded, int format) {
@@ -149,6 +154,7 @@ final class MessageFormats {
     private static int ofRegister(VersionSet state) {
         Register register = Register.of(state);
         return max(
+                when(register.hasPlainPast(), Formats.PLAIN_PASTS),
                 when(register.lock() != null, Formats.TRANSACTIONS),
                 when(!register.changes().isEmpty(), Formats.CHANGES));
     }

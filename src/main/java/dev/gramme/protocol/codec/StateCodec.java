@@ -35,7 +35,8 @@ import org.jspecify.annotations.Nullable;
  *       bytes), flags, the time of its expiry if it has one (8 bytes), and its content;
  *   <li>if it has a register, the number {@link #REGISTER_MARKER}, the accepted and the promised ballot, and the recent
  *       requests; and if it is locked, {@link #LOCK_MARKER}, the transaction, its attempt and the lock's dot; and in a
- *       bucket with a history, {@link #CHANGES_MARKER} and the unsent changes;
+ *       bucket with a history, {@link #CHANGES_MARKER} and the unsent changes; and if it has a plain past,
+ *       {@link #PLAIN_PAST_MARKER}, its vector and its ranges;
  *   <li>in format 16, if there are {@link ResentWrites}, {@link #RESENT_MARKER}, their number, and each like a
  *       replaced write, with a flag;
  *   <li>in format 7, the number {@link #FORMAT_SEVEN_MARKER} and the dots of the context beyond its vector; in format
@@ -76,6 +77,9 @@ public final class StateCodec {
 
     /** Stands there before the resent writes. Since format 16. */
     private static final int RESENT_MARKER = CHANGES_MARKER + 1;
+
+    /** Stands there at the end of a register, before its plain past. Since format 17. */
+    static final int PLAIN_PAST_MARKER = RESENT_MARKER + 1;
 
     private StateCodec() {}
 
@@ -134,7 +138,11 @@ public final class StateCodec {
         Register register = state.register();
         return register == null
                 ? size
-                : size + 64 + register.requests().size() + register.changes().size();
+                : size
+                        + 64
+                        + register.requests().size()
+                        + register.changes().size()
+                        + 18 * register.plainPast().size();
     }
 
     /** Estimates how many bytes a sibling with this content takes. */

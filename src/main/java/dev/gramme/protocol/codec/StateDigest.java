@@ -4,6 +4,7 @@ import static dev.gramme.model.version.Hashes.mix;
 
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.DotRange;
@@ -37,14 +38,7 @@ public final class StateDigest {
 
     /** Returns the digest; never 0, which stands for "none". */
     public static long of(VersionSet state) {
-        long hash = 0x9E3779B97F4A7C15L;
-        for (int i = 0; i < state.context().size(); i++) {
-            hash = mix(hash ^ state.context().actor(i));
-            hash = mix(hash ^ state.context().counter(i));
-        }
-        for (DotRange range : state.context().ranges()) {
-            hash = with(hash, range);
-        }
+        long hash = with(0x9E3779B97F4A7C15L, state.context());
         hash = mix(hash + state.siblings().size());
         for (Version sibling : state.siblings()) {
             hash = mix(hash ^ sibling.dot().actor());
@@ -67,12 +61,25 @@ public final class StateDigest {
         if (register != null) {
             hash = with(with(with(hash, register.accepted()), register.promised()), register.requests());
             hash = register.changes().isEmpty() ? hash : with(hash, register.changes());
+            hash = register.hasPlainPast() ? with(hash, register.plainPast()) : hash;
             KeyLock lock = register.lock();
             if (lock != null) {
                 hash = with(with(with(hash, lock.transaction()), lock.attempt()), lock.dot());
             }
         }
         return hash == 0 ? 1 : hash;
+    }
+
+    private static long with(long before, CausalContext context) {
+        long hash = before;
+        for (int i = 0; i < context.size(); i++) {
+            hash = mix(hash ^ context.actor(i));
+            hash = mix(hash ^ context.counter(i));
+        }
+        for (DotRange range : context.ranges()) {
+            hash = with(hash, range);
+        }
+        return hash;
     }
 
     private static long with(long before, Ballot ballot) {

@@ -2,10 +2,12 @@ package dev.gramme.protocol.codec;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.protocol.message.Vote;
@@ -97,10 +99,14 @@ final class StrongCodec {
         if (!register.changes().isEmpty()) {
             out.count(StateCodec.CHANGES_MARKER).bytes(register.changes());
         }
+        if (register.hasPlainPast()) {
+            ContextCodec.writeContext(out.count(StateCodec.PLAIN_PAST_MARKER), register.plainPast());
+            ContextCodec.writeRanges(out, register.plainPast());
+        }
     }
 
     /**
-     * Reads a register from the middle of a state. Its lock and its unpublished changes are optional, and each begins
+     * Reads a register from the middle of a state. Its lock, changes and plain past are optional, and each begins
      * with a marker byte. The next field of the state, the number of replaced writes, is always lower than the markers,
      * so a peek at one byte tells what follows.
      */
@@ -124,7 +130,19 @@ final class StrongCodec {
                 throw in.malformed("unsent changes without their stream");
             }
         }
-        return new Register(accepted, promised, requests, lock, changes);
+        return new Register(accepted, promised, requests, lock, changes, readPlainPast(in));
+    }
+
+    private static CausalContext readPlainPast(ByteReader in) {
+        if (in.peek("replaced writes") != StateCodec.PLAIN_PAST_MARKER) {
+            return CausalContext.EMPTY;
+        }
+        in.u8("the marker of a plain past");
+        CausalContext past = ContextCodec.readRanges(in, ContextCodec.readContext(in));
+        if (past.equals(CausalContext.EMPTY)) {
+            throw in.malformed("an empty plain past");
+        }
+        return past;
     }
 
     static ByteWriter writeBallot(ByteWriter out, Ballot ballot) {

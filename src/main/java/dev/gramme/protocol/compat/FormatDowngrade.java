@@ -2,10 +2,12 @@ package dev.gramme.protocol.compat;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.WriteMode;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.codec.Formats;
@@ -16,6 +18,8 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -31,6 +35,7 @@ import java.util.function.UnaryOperator;
  *       idempotency key.
  *   <li>Long ranges of such dots ({@link Formats#RANGES}).
  *   <li>Which writes were resent. An older member forgets them as soon as any other write.
+ *   <li>The plain past of a strong key. An older member may take its versions for stray writes.
  *   <li>That an owner has lost data. To an older member it is only incomplete, or unavailable.
  *   <li>The request to return a changed document. The node that asks then reads it afterwards.
  * </ul>
@@ -51,7 +56,35 @@ public final class FormatDowngrade {
         if (understands < Formats.HEDGED_WRITES && MessageCodec.formatOf(plain) >= Formats.HEDGED_WRITES) {
             plain = convert(plain, VersionSet::withoutResentWrites, UnaryOperator.identity(), UnaryOperator.identity());
         }
+        if (understands < Formats.PLAIN_PASTS && MessageCodec.formatOf(plain) >= Formats.PLAIN_PASTS) {
+            plain = withoutPlainPasts(plain);
+        }
         return withOlderContents(plain, understands);
+    }
+
+    private static Message withoutPlainPasts(Message message) {
+        return switch (message) {
+            case Vote m ->
+                new Vote(
+                        m.id(),
+                        m.status(),
+                        m.isGranted(),
+                        m.ballot(),
+                        m.unchanged(),
+                        Register.withoutPlainPast(m.state()));
+            case VoteRequest.Accept m ->
+                new VoteRequest.Accept(m.id(), m.key(), m.ring(), Register.withoutPlainPast(m.state()));
+            case ListReply.Keys m -> {
+                // The coordinator gets the values by itself.
+                KeyPage names = new KeyPage(
+                        m.page().keys().stream()
+                                .map(KeyPage.ListedKey::nameOnly)
+                                .toList(),
+                        m.page().last());
+                yield new ListReply.Keys(m.id(), m.status(), names, m.fence());
+            }
+            default -> convert(message, Register::withoutPlainPast, UnaryOperator.identity(), UnaryOperator.identity());
+        };
     }
 
     private static Message withoutLosses(Message message) {

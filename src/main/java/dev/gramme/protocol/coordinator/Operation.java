@@ -4,7 +4,6 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +45,9 @@ public abstract class Operation {
     List<Long> furtherIds = List.of();
 
     /** An operation that begins now, with a new id and the current fence. */
-    public Operation(int partition, EventContext event) {
+    public Operation(Key key, int partition, EventContext event) {
         this(
-                event.out().nextId(RequestOrigin.COORDINATOR),
+                event.nextId(key.bucket()),
                 partition,
                 event.cluster().purgeFences().fence(partition));
     }

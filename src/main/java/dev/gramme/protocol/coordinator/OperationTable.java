@@ -4,6 +4,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.RetiredBuckets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -140,7 +141,7 @@ public final class OperationTable {
 
     /** Returns another id whose replies go to {@code operation}, which can then tell two requests to one node apart. */
     public long furtherId(Operation operation, EventContext event) {
-        long id = event.out().nextId(RequestOrigin.COORDINATOR);
+        long id = event.out().nextId(RequestOrigin.COORDINATOR) | (operation.id & RetiredBuckets.KNOWN);
         byFurtherId.put(id, operation);
         operation.furtherIds =
                 Stream.concat(operation.furtherIds.stream(), Stream.of(id)).toList();

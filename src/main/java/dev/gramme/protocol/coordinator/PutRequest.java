@@ -18,9 +18,11 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.RetiredBuckets;
 import dev.gramme.protocol.deletion.BackgroundDelete;
 import java.util.List;
 
@@ -140,7 +142,24 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
     }
 
     public void answer(PutOutcome outcome, EventContext event) {
-        replyTarget.answer(outcome, event);
+        replyTarget.answer(
+                isOvertakenByDeletion(event.cluster())
+                        ? new PutOutcome.Indeterminate(0, needed, "the table has just been deleted")
+                        : outcome,
+                event);
+    }
+
+    /**
+     * Whether the outcome is that in a deleted table, and its receiver would take it for one in a live table. A command
+     * that waits here while the news comes joins a round that the other owners admit. No transaction may commit with
+     * such a lock, because its retry would get the remembered success, and never write to the new table.
+     */
+    private boolean isOvertakenByDeletion(ClusterState cluster) {
+        return replyTarget instanceof ReplyTarget.Peer peer
+                ? RetiredBuckets.isMissedBy(peer.node(), peer.id(), key().bucket(), cluster)
+                : write instanceof PutCommand put
+                        && put.action() instanceof Action.Lock
+                        && RetiredBuckets.isRetired(key().bucket(), cluster);
     }
 
     /**

@@ -24,4 +24,10 @@ public record EventContext(ClusterState cluster, Now now, Effects out) {
     public long nanosIn(long millis) {
         return now.nanos() + millis * NANOS_PER_MILLI;
     }
+
+    /** Returns the id for a coordinator's requests about a bucket, which says whether that is known to be retired. */
+    public long nextId(String bucket) {
+        return out.nextId(RequestOrigin.COORDINATOR)
+                | (RetiredBuckets.isRetired(bucket, cluster) ? RetiredBuckets.KNOWN : 0);
+    }
 }

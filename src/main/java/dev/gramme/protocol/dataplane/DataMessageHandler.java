@@ -103,14 +103,16 @@ final class DataMessageHandler {
             case PurgeReply reply -> purge.replied(from, reply, context);
             case Message.KeyReply reply -> replied(from, reply, context);
             case ListRequest request -> {
-                if (ringAccess.admits(from, context.cluster().view())) {
+                if (ringAccess.admits(from, context.cluster().view())
+                        && StaleCatalogueGuard.admits(from, request, context)) {
                     replica.list(request, context, (reply, at) -> at.out().send(from, reply));
                 } else {
                     out.send(from, request.refusal(ReplicaStatus.NOT_OWNER));
                 }
             }
             case Message.CoordinatePage request -> {
-                if (ringAccess.admits(from, context.cluster().view())) {
+                if (ringAccess.admits(from, context.cluster().view())
+                        && StaleCatalogueGuard.admits(from, request, context)) {
                     coordinator.coordinatePage(from, request, context);
                 } else {
                     out.send(from, request.refusal());

@@ -4,6 +4,7 @@ import static dev.gramme.model.version.Hashes.mix;
 
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.RetiredBuckets;
 
 /**
  * Gives out the ids of the requests that one data plane sends to other nodes. A reply repeats the id, which says where
@@ -17,7 +18,7 @@ import dev.gramme.protocol.core.RequestOrigin;
  * its chain alive.
  */
 public final class RequestIds {
-    /** Leaves room for the origin and 2^16 loops in a positive long. */
+    /** Leaves room for the origin and 2^16 loops below {@link RetiredBuckets#KNOWN}. */
     private static final int SEQUENCE_BITS = 44;
 
     private static final RequestOrigin[] ORIGINS = RequestOrigin.values();
@@ -41,7 +42,7 @@ public final class RequestIds {
 
     /** The loop that has sent the request with this id, if this run has. Any other id also maps to some loop. */
     public static int loopOf(long id, int loops) {
-        return (int) (id >>> SEQUENCE_BITS) / ORIGINS.length % loops;
+        return (int) ((id & ~RetiredBuckets.KNOWN) >>> SEQUENCE_BITS) / ORIGINS.length % loops;
     }
 
     /** The part of a plane that has sent the request with this id. */

@@ -83,16 +83,15 @@ final class RingAccess {
         if (admits(from, view) || (view.serves(self) && isHintFromFormerMember(request, view))) {
             return true;
         }
-        out.send(from, refusal(from, request, view));
+        String reason = view.serves(self) ? from + " is not in the ring of " + self : refusalReason(view);
+        out.send(from, refusal(request, new PutOutcome.Failed(Failure.UNAVAILABLE, reason)));
         return false;
     }
 
-    private Message.KeyReply refusal(NodeId from, Message.KeyRequest request, ClusterView view) {
+    /** Returns the reply of a node that takes no part, with {@code outcome} if the request is a forwarded command. */
+    static Message.KeyReply refusal(Message.KeyRequest request, PutOutcome outcome) {
         return switch (request) {
-            case Message.CoordinatePut put -> {
-                String reason = view.serves(self) ? from + " is not in the ring of " + self : refusalReason(view);
-                yield new Message.CoordinatePutReply(put.id(), new PutOutcome.Failed(Failure.UNAVAILABLE, reason));
-            }
+            case Message.CoordinatePut put -> new Message.CoordinatePutReply(put.id(), outcome);
             case Message.ReplicaPut put -> new Message.ReplicaPutReply(put.id(), ReplicaStatus.NOT_OWNER);
             case Message.Requests several -> throw new IllegalArgumentException("not a single request: " + several);
             case VoteRequest vote -> Vote.abstention(vote.id(), ReplicaStatus.NOT_OWNER);

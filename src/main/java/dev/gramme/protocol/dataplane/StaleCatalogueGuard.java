@@ -1,24 +1,31 @@
 package dev.gramme.protocol.dataplane;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.RetiredBuckets;
+import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.VoteRequest;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses to help a coordinator that takes a strong bucket for a plain one. A member that was paused or cut off when
- * the bucket became strong can send requests before gossip has told it. Without other nodes it reaches no quorum above
- * one, so its client gets an error in place of a stale value or an unchecked condition.
+ * Refuses to help a coordinator that takes a strong bucket for a plain one, or a deleted table for a live one
+ * ({@link RetiredBuckets}). A member that was paused or cut off during such a change can send requests before gossip
+ * has told it. Without other nodes it reaches no quorum above one, so its client gets an error in place of a stale
+ * value, an unchecked condition or a lost write.
  *
  * <p>Hints and repairs pass, because they may bring writes that were acknowledged already.
  */
@@ -27,11 +34,18 @@ final class StaleCatalogueGuard {
     private static final PutOutcome REFUSAL =
             new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket has just become strong: try again");
 
+    private static final PutOutcome DELETED =
+            new PutOutcome.Failed(Failure.UNAVAILABLE, "the table has just been deleted: try again");
+
     private StaleCatalogueGuard() {}
 
     /** Returns whether to handle the request. If not, the sender gets a refusal. */
     static boolean admits(NodeId from, Message.KeyRequest request, EventContext event) {
         ClusterState cluster = event.cluster();
+        if (hasMissedDeletion(from, request.id(), request.key().bucket(), event)) {
+            event.out().send(from, RingAccess.refusal(request, DELETED));
+            return false;
+        }
         // Older versions number their requests differently, and never miss this change.
         if (cluster.hasStrongBuckets()
                 && cluster.policy(request.key()) == ConflictPolicy.STRONG
@@ -41,6 +55,41 @@ final class StaleCatalogueGuard {
             event.out().send(from, refusal);
             return false;
         }
+        return true;
+    }
+
+    /** Returns whether to answer the request. If not, the caller refuses it. */
+    static boolean admits(NodeId from, ListRequest request, EventContext event) {
+        return switch (request) {
+            case ListRequest.Keys keys ->
+                !hasMissedDeletion(from, keys.id(), keys.range().bucket(), event);
+            case ListRequest.Sorted sorted ->
+                !hasMissedDeletion(from, sorted.id(), sorted.range().bucket(), event);
+            case ListRequest.Steady steady -> admits(from, steady.keys(), event);
+            case ListRequest.Survey survey -> admits(from, survey.first(), event);
+            case ListRequest.Buckets buckets -> true;
+            case ListRequest.Dots dots -> true;
+        };
+    }
+
+    static boolean admits(NodeId from, Message.CoordinatePage request, EventContext event) {
+        return !hasMissedDeletion(from, request.id(), request.range().bucket(), event);
+    }
+
+    /**
+     * If so, the sender is told at once. Otherwise it would go on serving an always-writable table alone until the next
+     * gossip. It also gets the table's successor, so that its client's retry finds that.
+     */
+    private static boolean hasMissedDeletion(NodeId from, long id, String bucket, EventContext event) {
+        ClusterState cluster = event.cluster();
+        if (!RetiredBuckets.isMissedBy(from, id, bucket, cluster)
+                || RequestIds.originOf(id) != RequestOrigin.COORDINATOR) {
+            return false;
+        }
+        String retired = TableBuckets.ofItems(bucket);
+        List<BucketProperties> news = new ArrayList<>(List.of(cluster.bucket(retired)));
+        news.addAll(TableBuckets.inUse(TableBuckets.prefixOf(retired), cluster.buckets()));
+        event.out().send(from, new Message.CataloguePage(news));
         return true;
     }
 

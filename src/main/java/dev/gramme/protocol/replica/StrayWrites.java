@@ -1,6 +1,7 @@
 package dev.gramme.protocol.replica;
 
 import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -10,6 +11,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
@@ -25,6 +27,10 @@ import java.util.TreeMap;
  * that had not heard that the bucket is strong. The key's first proposer adopts it if it finds it, and otherwise it
  * loses against what the owners have agreed on. A node at which it meets a proposed state saves a copy in {@link
  * #BUCKET}. It does so even if that state adopts the write, because the proposal may yet lose against a rival.
+ *
+ * <p>A member that was down while the bucket was emptied returns with deleted values. These are not copied, because
+ * each proposal carries the key's {@linkplain Register#plainPast plain past}. Times could not tell the two apart: a
+ * cut-off member may have acknowledged a write long before the bucket became strong.
  *
  * <p>A copy's name is chosen to lie in the partition of the original. So it can be written in the same log record, as
  * hints for the other owners, and needs neither a read nor a delivery of its own. All nodes make the same copy of a
@@ -46,6 +52,17 @@ public final class StrayWrites {
     private StrayWrites() {}
 
     /**
+     * Adds the plain past to a proposal that follows {@code latest}. Recording it waits until all members are known to
+     * support it, and it is dropped only if one is known not to.
+     */
+    public static VersionSet rememberingPlainPast(VersionSet proposal, VersionSet latest, ClusterView view) {
+        boolean isSupported = view.newestFormatOfAll() >= Formats.PLAIN_PASTS
+                || (Register.of(latest).hasPlainPast()
+                        && view.nodesNotUnderstanding(Formats.PLAIN_PASTS).isEmpty());
+        return isSupported ? Register.withPlainPast(proposal, Register.plainPastAfter(latest)) : proposal;
+    }
+
+    /**
      * Returns the mutations that save the stray writes among {@code inputs}, for the log record of {@code result}.
      *
      * @param inputs the states that {@code result} merges or replaces
@@ -58,15 +75,22 @@ public final class StrayWrites {
         List<Mutation> copies = new ArrayList<>();
         for (VersionSet input : inputs) {
             for (Version stray : Register.isProposed(input) ? List.<Version>of() : input.siblings()) {
-                if (stray.content().tombstone()
-                        ? isOverruledDelete(stray, result, cluster)
-                        : !stray.content().isStub()) {
+                if (isWorthSaving(stray, result, cluster)) {
                     out.count(MetricEvent.STRAY_WRITE_SAVED);
                     copies.addAll(writeCopy(self, stray, result, cluster));
                 }
             }
         }
         return copies;
+    }
+
+    private static boolean isWorthSaving(Version plain, Mutation.SetState result, ClusterState cluster) {
+        if (Register.of(result.state()).plainPast().covers(plain.dot())) {
+            return false;
+        }
+        return plain.content().tombstone()
+                ? isOverruledDelete(plain, result, cluster)
+                : !plain.content().isStub();
     }
 
     private static boolean isOverruledDelete(Version stray, Mutation.SetState result, ClusterState cluster) {

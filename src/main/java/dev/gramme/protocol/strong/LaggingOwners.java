@@ -87,7 +87,7 @@ final class LaggingOwners {
         private boolean over;
 
         CatchUp(Copy copy, VersionSet state, EventContext event, CoordinatorContext context) {
-            super(event.cluster().partitionOf(copy.key), event);
+            super(copy.key, event.cluster().partitionOf(copy.key), event);
             this.copy = copy;
             this.sent = Register.of(state).accepted();
             this.sizeBytes = StateCodec.sizeHint(state);

@@ -25,6 +25,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.replica.StrayWrites;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -101,7 +102,7 @@ final class Round extends Operation {
     private long pollOpenedNanos;
 
     Round(List<StrongCommand> commands, LocalProposer proposer, EventContext event, CoordinatorContext context) {
-        super(commands.getFirst().partition, event);
+        super(commands.getFirst().command().key(), commands.getFirst().partition, event);
         this.key = commands.getFirst().command().key();
         this.commands = commands;
         this.proposer = proposer;
@@ -222,7 +223,8 @@ final class Round extends Operation {
             return;
         }
         List<StrongCommand> taken = List.copyOf(commands.subList(0, outcomes.size()));
-        VersionSet proposal = machine.proposal(ballot);
+        VersionSet proposal = StrayWrites.rememberingPlainPast(
+                machine.proposal(ballot), latest, event.cluster().view());
         event.out().count(MetricEvent.STRONG_PROPOSED);
         VoteRequest accept = new VoteRequest.Accept(id, key, majority.ring(), proposal);
         boolean isPrepared = phase == Phase.PREPARING;

@@ -80,7 +80,7 @@ final class StrongCommand extends Operation {
             LocalProposer proposer,
             EventContext event,
             CoordinatorContext context) {
-        super(request.partition(), event);
+        super(request.key(), request.partition(), event);
         this.request = request;
         this.command = context.local().withRequestTime((PutCommand) request.write(), event);
         this.mayHaveActed = mayHaveActed;

@@ -83,7 +83,7 @@ final class StrongRead extends Operation {
     private boolean over;
 
     private StrongRead(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
-        super(request.partition(), event);
+        super(request.key(), request.partition(), event);
         ClusterView view = event.cluster().view();
         this.request = request;
         this.proposer = proposer;

@@ -133,7 +133,7 @@ final class SplitState {
             siblings.add(new Version(sibling.dot(), sibling.time(), content, sibling.contiguous()));
         }
         Register register = state.register() instanceof Register old
-                ? new Register(old.accepted(), old.promised(), parts.next(), old.lock(), parts.next())
+                ? new Register(old.accepted(), old.promised(), parts.next(), old.lock(), parts.next(), old.plainPast())
                 : null;
         return new VersionSet(state.context(), siblings, state.replaced(), register);
     }

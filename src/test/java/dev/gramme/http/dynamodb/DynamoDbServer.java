@@ -19,6 +19,7 @@ import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.SecretText;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
@@ -26,6 +27,7 @@ import dev.gramme.protocol.query.StoredTable;
 import dev.gramme.runtime.InProcessNode;
 import dev.gramme.runtime.ServingNode;
 import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.testing.FreePorts;
@@ -101,6 +103,9 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
     volatile List<NodeId> silentMembers = List.of();
     /** A change of the access keys that the node learns of from the next comparison. */
     final AtomicReference<AccessKeyChange> missedChange = new AtomicReference<>();
+
+    /** An outdated catalogue by which the next table name is resolved, as if the news came just afterwards. */
+    final AtomicReference<Catalogue> staleCatalogue = new AtomicReference<>();
 
     private final class KeysWithSilentMembers implements AccessKeys {
         @Override
@@ -186,7 +191,7 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
         IdempotencyKeys idempotencyKeys = new IdempotencyKeys();
         ItemStore items = new ItemStore(node.coordinator(), node.ring());
         IndexBuilds builds = new IndexBuilds(node.coordinator(), node.buckets());
-        tables = new Tables(node.buckets(), keysOfTables, auditLog);
+        tables = new Tables(withStaleCatalogue(node.buckets()), keysOfTables, auditLog);
         DeclaredFeatures declared = new DeclaredFeatures(tables, config);
         ItemOperations single = new ItemOperations(tables, items);
         PageOperations pages = new PageOperations(tables, items, builds);
@@ -203,6 +208,7 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
                 new RequestRunner(meters, auditLog, memory),
                 new RestLimits(config, node.ring()),
                 idempotencyKeys,
+                tables,
                 instance(List.of(
                         new TableOperations(
                                 tables,
@@ -221,6 +227,16 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
                         pages,
                         new StatementOperations(tables, single, pages, transactions),
                         new StatementBatches(tables, single))));
+    }
+
+    private Buckets withStaleCatalogue(Buckets real) {
+        return (Buckets) Proxy.newProxyInstance(
+                DynamoDbServer.class.getClassLoader(),
+                new Class<?>[] {Buckets.class},
+                (proxy, method, arguments) -> method.getName().equals("catalogue")
+                                && staleCatalogue.getAndSet(null) instanceof Catalogue stale
+                        ? stale
+                        : method.invoke(real, arguments));
     }
 
     /** Supports only the methods of {@link Iterable}. */

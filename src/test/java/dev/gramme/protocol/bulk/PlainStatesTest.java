@@ -32,7 +32,7 @@ class PlainStatesTest {
                 STATE.context(),
                 STATE.siblings(),
                 STATE.replaced(),
-                new Register(ballot, ballot, Bytes.EMPTY, lock, changes));
+                new Register(ballot, ballot, Bytes.EMPTY, lock, changes, CausalContext.EMPTY));
     }
 
     @Test

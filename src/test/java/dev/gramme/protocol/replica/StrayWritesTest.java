@@ -5,19 +5,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Views;
+import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.compat.FormatDowngrade;
+import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +47,8 @@ class StrayWritesTest {
     private final MiniCluster three = new MiniCluster(3, 3);
     private final NodeId first = three.owners(KEY).getFirst();
     private final NodeId last = three.owners(KEY).getLast();
+
+    private final SortedMap<NodeId, Integer> olderFormats = new TreeMap<>();
 
     @BeforeEach
     void the_bucket_is_strong() {
@@ -94,5 +113,86 @@ class StrayWritesTest {
         three.put(first, KEY, CausalContext.EMPTY, "agreed");
 
         assertThat(copies()).isEmpty();
+    }
+
+    /** The last owner is down while the others delete {@link #DOT} and then agree on two values. */
+    private void agreeAfterDelete() {
+        three.down(last);
+        VersionSet deleted =
+                VersionSet.EMPTY.put(CausalContext.of(DOT), new Version(new Dot(78, 1), 2, Content.delete()));
+        for (NodeId owner : three.owners(KEY).subList(0, 2)) {
+            three.disks.get(owner).apply(new Mutation.SetState(three.ring.partitionOf(KEY), KEY, deleted));
+            three.setView(owner, viewWithVersions());
+        }
+        three.put(first, KEY, CausalContext.EMPTY, "first");
+        three.put(first, KEY, CausalContext.EMPTY, "second");
+    }
+
+    private ClusterView viewWithVersions() {
+        SortedMap<NodeId, Long> bootIds = new TreeMap<>();
+        three.ids.forEach(id -> bootIds.put(id, 0L));
+        return Views.of(three.view().topology(), three.view().liveness(), new TreeSet<>(), olderFormats, bootIds);
+    }
+
+    @Test
+    void a_deleted_value_that_a_member_brings_back_is_not_saved() {
+        holds(last, STRAY, 1);
+        VersionSet old = three.held(last, KEY);
+        agreeAfterDelete();
+        three.heal();
+
+        long repair = (long) RequestOrigin.BACKGROUND.ordinal() << 44;
+        three.deliver(last, first, new Message.ReplicaPut(repair, KEY, old, null, PurgeFence.NONE));
+        three.put(last, KEY, CausalContext.EMPTY, "third");
+
+        assertThat(MiniCluster.texts(three.held(last, KEY))).containsExactly("third");
+        assertThat(three.count(MetricEvent.STRAY_WRITE_SAVED)).isZero();
+    }
+
+    @Test
+    void a_write_that_the_delete_has_missed_is_saved_however_old_it_is() {
+        VersionSet missed = Register.alone(new Version(new Dot(DOT.actor(), 2), 1, STRAY));
+        three.disks.get(last).apply(new Mutation.SetState(three.ring.partitionOf(KEY), KEY, missed));
+        agreeAfterDelete();
+        three.heal();
+
+        three.put(first, KEY, CausalContext.EMPTY, "third");
+
+        assertThat(three.count(MetricEvent.STRAY_WRITE_SAVED)).isPositive();
+    }
+
+    @Test
+    void a_key_without_a_plain_past_stores_nothing_more() {
+        three.ids.forEach(id -> three.setView(id, viewWithVersions()));
+        three.put(first, KEY, CausalContext.EMPTY, "first");
+        three.put(first, KEY, CausalContext.EMPTY, "second");
+
+        assertThat(Register.of(three.held(first, KEY)).hasPlainPast()).isFalse();
+    }
+
+    @Test
+    void no_plain_past_is_recorded_while_a_member_is_older() {
+        olderFormats.put(last, 16);
+        agreeAfterDelete();
+
+        assertThat(Register.of(three.held(first, KEY)).hasPlainPast()).isFalse();
+    }
+
+    @Test
+    void messages_and_backups_carry_the_plain_past_except_to_older_members() {
+        agreeAfterDelete();
+        VersionSet state = three.held(first, KEY);
+        List<Message.KeyState> entries = List.of(new Message.KeyState(KEY, StateDigest.of(state), state));
+        BackupPage page = new BackupPage(true, entries, true);
+
+        assertThat(BackupPage.decode(page.encode())).isEqualTo(page);
+        for (Message message : List.of(
+                new VoteRequest.Accept(1, KEY, 1, state),
+                new Vote(1, ReplicaStatus.OK, true, Ballot.NONE, false, state),
+                new Message.StatesPage(1, ReplicaStatus.OK, entries, true))) {
+            assertThat(MessageCodec.decode(MessageCodec.encode(message))).isEqualTo(message);
+            assertThat(MessageCodec.formatOf(message)).isEqualTo(17);
+            assertThat(MessageCodec.formatOf(FormatDowngrade.of(message, 16))).isLessThan(17);
+        }
     }
 }

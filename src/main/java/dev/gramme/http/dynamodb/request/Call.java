@@ -9,6 +9,7 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.table.UsedTables;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param region the AWS region in the request's signature, which only appears in ARNs
  * @param idempotencyKey the same in all attempts of an SDK's call, and in no other request
  * @param attempt the number of this attempt at an SDK's call, from 1; 0 if the SDK does not tell
+ * @param tables those whose items it uses
  */
 public record Call(
         String operation,
@@ -42,7 +44,8 @@ public record Call(
         Supplier<Client> authentication,
         String region,
         Bytes idempotencyKey,
-        int attempt) {
+        int attempt,
+        UsedTables tables) {
     private static final Pattern ATTEMPT = Pattern.compile("attempt=([0-9]{1,9})");
     private static final Pattern RETRIES = Pattern.compile("^([0-9]{1,9})/");
     private static final Pattern ARN = Pattern.compile("arn:[^:]+:dynamodb:[^:]*:[^:]*:table/([a-zA-Z0-9_.-]{3,255})");

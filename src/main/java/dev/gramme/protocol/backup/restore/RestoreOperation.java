@@ -244,8 +244,9 @@ public final class RestoreOperation {
         PurgeFence fence = context.cluster()
                 .purgeFences()
                 .fenceOfRestored(context.cluster().partitionOf(key), page.options.fence());
+        // The key keeps its own plain past, and an older proposer could not decode that of the backup.
         Action.Restore restore = new Action.Restore(
-                keyState.state(),
+                Register.withoutPlainPast(keyState.state()),
                 BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST,
                 page.options.isForeign());
         int sizeBytes = StateCodec.sizeHint(keyState.state());

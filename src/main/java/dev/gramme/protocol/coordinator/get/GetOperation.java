@@ -19,7 +19,6 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
@@ -125,8 +124,8 @@ public final class GetOperation extends Operation {
         }
         event.out().count(MetricEvent.GET_COORDINATED);
         context.hedging().earn();
-        GetOperation get = new GetOperation(
-                event.out().nextId(RequestOrigin.COORDINATOR), request, requester, candidates, event, context);
+        GetOperation get =
+                new GetOperation(event.nextId(request.key().bucket()), request, requester, candidates, event, context);
         context.operations().add(get);
         get.askUntilEnough(event);
         get.replicas.reportSkipped();

@@ -8,7 +8,6 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 
 /**
@@ -52,7 +51,7 @@ final class ReadRepair {
                 context.local().repair(partition, key, merged, fence, event);
             } else {
                 // No reply is awaited: the next read, or anti-entropy, repairs what this message does not.
-                long id = event.out().nextId(RequestOrigin.COORDINATOR);
+                long id = event.nextId(key.bucket());
                 event.out().send(attempt.node, new Message.ReplicaPut(id, key, merged, null, fence));
             }
         }

@@ -6,7 +6,6 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.Message;
@@ -38,7 +37,7 @@ final class ForwardedPage extends Operation {
             long deadlineNanos,
             EventContext event,
             CoordinatorContext context) {
-        super(event.out().nextId(RequestOrigin.COORDINATOR), plan.command().partition(), PurgeFence.HIGHEST);
+        super(event.nextId(plan.command().bucket()), plan.command().partition(), PurgeFence.HIGHEST);
         this.receiver = receiver;
         this.command = (ListCommand.Keys) plan.command();
         this.needed = plan.needed();

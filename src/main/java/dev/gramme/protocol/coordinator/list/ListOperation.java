@@ -11,7 +11,6 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -94,7 +93,7 @@ final class ListOperation extends Operation {
             CoordinatorContext context) {
         // A purge of tombstones waits for the requests with a lower fence, so the highest one holds up no purge. That
         // is safe because a page is never written anywhere. The gets have fences of their own.
-        super(event.out().nextId(RequestOrigin.COORDINATOR), plan.command().partition(), PurgeFence.HIGHEST);
+        super(event.nextId(plan.command().bucket()), plan.command().partition(), PurgeFence.HIGHEST);
         this.receiver = receiver;
         this.command = plan.command();
         this.context = context;

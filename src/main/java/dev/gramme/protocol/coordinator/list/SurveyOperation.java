@@ -12,7 +12,6 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -60,7 +59,7 @@ public final class SurveyOperation extends Operation {
     private boolean isAnswered;
 
     private SurveyOperation(long client, ListCommand.Page command, EventContext event, CoordinatorContext context) {
-        super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), PurgeFence.HIGHEST);
+        super(event.nextId(command.bucket()), command.partition(), PurgeFence.HIGHEST);
         this.client = client;
         this.command = command;
         this.context = context;

@@ -11,7 +11,6 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -152,7 +151,7 @@ final class ForwardCandidates {
     /** Tells the coordinator that has written the put of a later copy that is still silent. Nobody waits for that. */
     void remind(ForwardAttempt winner, EventContext event) {
         if (!silent.isEmpty() && silent.getFirst().sentNanos > winner.sentNanos && isRemembered(event)) {
-            long id = event.out().nextId(RequestOrigin.COORDINATOR);
+            long id = event.nextId(request.key().bucket());
             long bootId = event.cluster().view().bootId(winner.node);
             event.out()
                     .send(

@@ -17,7 +17,6 @@ import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.message.Message;
@@ -74,7 +73,7 @@ public final class ForwardedCommand extends Operation {
             EventContext event,
             CoordinatorContext context) {
         super(
-                event.out().nextId(RequestOrigin.COORDINATOR),
+                event.nextId(request.key().bucket()),
                 request.partition(),
                 event.cluster().purgeFences().fence(request.partition()));
         this.request = request;

@@ -17,7 +17,6 @@ import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.core.WriteWaiter;
@@ -83,7 +82,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
             WriteResult.Written version,
             EventContext event,
             CoordinatorContext context) {
-        super(event.out().nextId(RequestOrigin.COORDINATOR), request.partition(), version.fence());
+        super(event.nextId(request.key().bucket()), request.partition(), version.fence());
         this.request = request;
         this.plan = plan;
         this.attempts = plan.attempts();

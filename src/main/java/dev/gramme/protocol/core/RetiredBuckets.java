@@ -1,0 +1,34 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.protocol.codec.Formats;
+
+/**
+ * Tells which requests come from a node that has missed the deletion of a DynamoDB table.
+ *
+ * <p>A node that knows a bucket to be retired sets a bit in the ids of its requests for that bucket and its indexes. An
+ * id is chosen when an operation begins, so the bit is missing from all requests of one that began before the news.
+ */
+public final class RetiredBuckets {
+    /** Lies above the other parts of an id. Older versions repeat it in their replies, and otherwise ignore it. */
+    public static final long KNOWN = 1L << 61;
+
+    private RetiredBuckets() {}
+
+    /** Whether the bucket has the items or an index of a table that this node knows to be deleted. */
+    public static boolean isRetired(String bucket, ClusterState cluster) {
+        String items = TableBuckets.ofItems(bucket);
+        return items.startsWith(TableBuckets.PREFIX)
+                && cluster.buckets().get(items) instanceof BucketProperties table
+                && table.isRetired();
+    }
+
+    /** Whether the sender of a request takes a retired bucket for live. An older member never says what it knows. */
+    public static boolean isMissedBy(NodeId sender, long requestId, String bucket, ClusterState cluster) {
+        return isRetired(bucket, cluster)
+                && (requestId & KNOWN) == 0
+                && cluster.view().understands(sender, Formats.RETIRED_BUCKETS);
+    }
+}
