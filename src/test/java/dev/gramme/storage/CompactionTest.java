@@ -9,6 +9,7 @@ import static dev.gramme.storage.Fixture.read;
 import static dev.gramme.storage.Fixture.set;
 import static dev.gramme.storage.Fixture.settings;
 import static dev.gramme.storage.Fixture.state;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -20,6 +21,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.FaultyDisk;
+import dev.gramme.storage.directory.PowerFailureDisk;
 import dev.gramme.storage.partition.PartitionFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -33,6 +35,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class CompactionTest {
@@ -298,6 +302,28 @@ class CompactionTest {
             assertEquals(state(11, "much".repeat(500)), read(again, 1));
             assertTrue(again.checkpoint());
             assertEquals(0, again.status().logBytes());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"partitions/0001.mv", "hints.mv"})
+    void a_copy_that_was_not_fsynced_replaces_no_file(String name) throws IOException {
+        PowerFailureDisk disk = new PowerFailureDisk(1);
+        Path file = directory.resolve(name);
+        try (NodeStorage storage = NodeStorage.open(settings(directory), disk)) {
+            Fixture.mergeManually(storage);
+            disk.forcing =
+                    forced -> forced.equals(file.getFileName() + ".new") ? new IOException("Input/output error") : null;
+            for (int bytes : List.of(300_000, 300_001, 10)) {
+                VersionSet value = state(1, Fixture.noise(bytes, bytes));
+                persistNow(storage, set(1, value), new Mutation.SetHint(partition(1), key(1), OTHER, value));
+                assertTrue(storage.checkpoint());
+            }
+            Object original = Files.getAttribute(file, "fileKey");
+
+            assertThatThrownBy(() -> Fixture.compact(storage)).hasStackTraceContaining("Input/output error");
+
+            assertEquals(original, Files.getAttribute(file, "fileKey"));
         }
     }
 }

@@ -338,4 +338,15 @@ class DamagedFilesTest {
             assertTrue(storage.incompletePartitions().isIncomplete(1));
         }
     }
+
+    @Test
+    void a_damaged_checkpoint_makes_no_file_a_leftover() throws IOException {
+        Path directory = temporary.resolve("node");
+        Fixture.createComplete(directory);
+        Files.writeString(directory.resolve("checkpoint"), "damaged");
+
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            assertEquals(state(1, "one"), read(storage, 1));
+        }
+    }
 }

@@ -3,6 +3,7 @@ package dev.gramme.http.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.FilteredServer;
@@ -258,6 +259,23 @@ class AccessFilterTest {
         String behindProxy = "https://console.example";
         assertEquals(200, post(behindProxy, "Sec-Fetch-Site: same-origin"));
         assertEquals(403, post(behindProxy, "Sec-Fetch-Site: same-site"));
+    }
+
+    @Test
+    void a_key_expires_by_the_latest_time_that_may_be_right() {
+        long hourMillis = 3_600_000;
+        add(new Grant(
+                "app",
+                new TreeSet<>(List.of(Permission.READ)),
+                List.of("b"),
+                System.currentTimeMillis() + hourMillis,
+                0,
+                0,
+                "",
+                true));
+
+        assertNotNull(new AccessFilter(new FixedKeys(this::table), null, null, null).signer("app"));
+        assertNull(new AccessFilter(new FixedKeys(this::table, 2 * hourMillis), null, null, null).signer("app"));
     }
 
     private int post(String origin, String... headers) throws IOException {

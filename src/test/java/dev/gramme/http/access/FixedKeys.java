@@ -4,6 +4,7 @@ import dev.gramme.http.AuditLog;
 import dev.gramme.http.FilteredServer;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.beans.AccessKeys;
@@ -18,7 +19,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Access keys that a test chooses, for a server with the {@link AccessFilter} alone. */
-record FixedKeys(Supplier<AccessKeyTable> keys) implements AccessKeys {
+record FixedKeys(Supplier<AccessKeyTable> keys, long clockDoubtMillis) implements AccessKeys {
+    FixedKeys(Supplier<AccessKeyTable> keys) {
+        this(keys, 0);
+    }
+
     static FilteredServer server(Supplier<AccessKeyTable> keys, Function<Setting<?>, Optional<Given>> settings) {
         IdentityProvider provider = new IdentityProvider(new NodeConfig(settings), TimeUnit.MILLISECONDS.toNanos(200));
         return new FilteredServer(
@@ -39,5 +44,11 @@ record FixedKeys(Supplier<AccessKeyTable> keys) implements AccessKeys {
     @Override
     public Uni<KeyComparison> compare(boolean toAll) {
         return Uni.createFrom().item(new KeyComparison(true, List.of()));
+    }
+
+    @Override
+    public Now now() {
+        Now system = AccessKeys.super.now();
+        return new Now(system.nanos(), system.wallMillis(), system.wallMillis() + clockDoubtMillis, system.trust());
     }
 }

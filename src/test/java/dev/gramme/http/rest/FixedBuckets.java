@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
@@ -12,7 +13,17 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /** Buckets with the default properties, for parsers that ask for nothing else. */
-public record FixedBuckets(int replicas, int partitions) implements Buckets {
+public record FixedBuckets(int replicas, int partitions, Now.Trust trust) implements Buckets {
+    public FixedBuckets(int replicas, int partitions) {
+        this(replicas, partitions, Now.Trust.CONFIRMED);
+    }
+
+    @Override
+    public Now now() {
+        Now system = Buckets.super.now();
+        return new Now(system.nanos(), system.wallMillis(), system.latestMillis(), trust);
+    }
+
     @Override
     public ClusterView view() {
         throw new UnsupportedOperationException("these buckets belong to no cluster");

@@ -28,4 +28,18 @@ public final class Views {
             SortedMap<NodeId, Long> bootIds) {
         return new ClusterView(topology, liveness, nonMembers, olderFormats, bootIds, true, Sites.ONE);
     }
+
+    /** Returns the view of a node that has started, and has not passed its rollback check yet. */
+    public static ClusterView withUncheckedDisk(ClusterView view) {
+        return new ClusterView(
+                view.topology(),
+                view.liveness(),
+                view.nonMembers(),
+                view.olderFormats(),
+                view.bootIds(),
+                /* current= */ false,
+                view.sites(),
+                /* isDiskChecked= */ false,
+                view.hasClusterId());
+    }
 }

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
@@ -344,5 +345,33 @@ class IncompleteOwnersTest {
         three.pass(20_000);
         assertEquals(0, three.hints());
         assertEquals(List.of("v"), texts(three.held(c, KEY)));
+    }
+
+    @Test
+    void a_partition_is_complete_only_once_its_rebuild_is_durable() {
+        wipe(a);
+        three.refusingDisk = a::equals;
+        three.pass(2_000);
+        assertTrue(isIncomplete(a));
+
+        three.refusingDisk = node -> false;
+        three.pass(500);
+        assertFalse(isIncomplete(a));
+    }
+
+    @Test
+    void a_missing_key_of_a_lost_partition_is_an_error_until_the_loss_is_accepted() {
+        RequestOptions sloppy = MiniCluster.options(0, 0, false, 1_000);
+        three.disks.values().forEach(disk -> disk.losses.markDamaged(partition));
+        three.pass(3_000);
+        assertFalse(isIncomplete(a));
+        assertEquals(
+                Failure.DATA_LOST,
+                assertInstanceOf(GetOutcome.Failed.class, three.get(a, KEY, sloppy))
+                        .failure());
+
+        three.disks.values().forEach(disk -> disk.losses.acceptLoss(partition));
+
+        assertInstanceOf(GetOutcome.Read.class, three.get(a, KEY, sloppy));
     }
 }

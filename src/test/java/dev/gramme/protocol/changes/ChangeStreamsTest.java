@@ -11,6 +11,7 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
@@ -26,6 +27,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Message;
@@ -53,12 +55,14 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     private static final Now NOW = new Now(0, 0);
     private static final GetOutcome EMPTY = new GetOutcome.Read(VersionSet.EMPTY, 0, null, 0);
 
-    private final ClusterView view = Views.of(
+    private ClusterView view = Views.of(
             Claim.first(8, 1, List.of(new RingMember(SELF, "a", 100))), new TreeMap<>(Map.of(SELF, Liveness.UP)));
     private final ChangeStreams streams = new ChangeStreams(SELF, this, this, "run", ByteBudget.BASE_HEAP_BYTES);
     private final Queue<BiConsumer<GetOutcome, Now>> gets = new ArrayDeque<>();
     private final List<Message> sent = new ArrayList<>();
     private final List<ChangesOutcome> answers = new ArrayList<>();
+    private final Queue<BiConsumer<PutOutcome, Now>> puts = new ArrayDeque<>();
+    private PutCommand lastPut;
     private Key lastRead;
     private boolean isHistory;
     private boolean reachesMajority;
@@ -233,6 +237,45 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
         assertThat(answers).hasSize(ChangeStream.MAX_SHARDS);
     }
 
+    @Test
+    void a_head_is_not_replaced_until_its_page_is_copied() {
+        announce(1, 0, 1);
+        endReadOfPage(3);
+        assertThat(lastPut.key()).isEqualTo(SHARD.page(3));
+
+        puts.remove().accept(new PutOutcome.Failed(Failure.UNAVAILABLE, "no majority"), NOW);
+
+        assertThat(sent).containsExactly(new Message.ReplicaPutReply(1, ReplicaStatus.INCOMPLETE));
+        assertThat(puts).isEmpty();
+    }
+
+    @Test
+    void a_publisher_does_not_overwrite_the_head_of_a_rival() {
+        announce(1, 0, 1);
+        gets.remove().accept(EMPTY, NOW);
+        gets.remove().accept(EMPTY, NOW);
+        assertThat(lastPut.key()).isEqualTo(SHARD.head());
+        assertThat(lastPut.mode()).isEqualTo(Preconditions.replacing(null));
+
+        puts.remove().accept(new PutOutcome.Failed(Failure.CONDITION_FAILED, "the key has a value"), NOW);
+
+        assertThat(lastRead).isEqualTo(SHARD.head());
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void a_stream_of_keys_waits_for_every_member_that_is_up() {
+        view = FiveNodes.without().view();
+        streams.end(SHARD, answers::add);
+        ShardMessage flushed = new ShardMessage.Flushed(((ShardMessage.Flush) sent.getLast()).id(), SHARD, 0, 1, true);
+
+        FiveNodes.OWNERS.forEach(owner -> streams.received(owner, flushed));
+        assertThat(gets).isEmpty();
+
+        FiveNodes.OTHERS.forEach(fallback -> streams.received(fallback, flushed));
+        assertThat(gets).hasSize(1);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_head_that_there_was_no_memory_to_keep_is_read_again_for_the_next_reader(boolean hasMovedOn) {
@@ -342,7 +385,8 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
 
     @Override
     public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
-        throw new AssertionError(command);
+        puts.add(then);
+        lastPut = command;
     }
 
     @Override

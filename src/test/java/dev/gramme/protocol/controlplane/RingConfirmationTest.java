@@ -1,8 +1,11 @@
 package dev.gramme.protocol.controlplane;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.coordinator.FiveNodes;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -30,5 +33,18 @@ class RingConfirmationTest {
         assertEquals(silent, askedAt(3 * SECOND));
         confirmation.usesSameRing(ControlCluster.node(21));
         assertEquals(List.of(), askedAt(5 * SECOND));
+    }
+
+    @Test
+    void a_saved_ring_is_current_only_once_a_majority_uses_it() {
+        Topology ofFive = FiveNodes.without().view().topology();
+        RingConfirmation restarted = new RingConfirmation(new NodeId("n1"));
+
+        restarted.usesSameRing(new NodeId("n2"));
+        restarted.usesSameRing(new NodeId("outsider"));
+        assertThat(restarted.isCurrent(ofFive, List.of())).isFalse();
+
+        restarted.usesSameRing(new NodeId("n3"));
+        assertThat(restarted.isCurrent(ofFive, List.of())).isTrue();
     }
 }

@@ -10,6 +10,8 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
@@ -26,6 +28,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.WitnessRequest;
 import dev.gramme.sim.disk.SimReadErrors;
 import dev.gramme.testing.generators.TestBudget;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,6 +49,7 @@ class BadSectorRepairTest {
     private final Map<NodeId, CopyWitness> witnesses =
             Map.of(OWNERS.get(1), witness(OWNERS.get(1), new MemoryDisk(2)), LAST, witness(LAST, lastDisk));
     private ClusterState cluster = FiveNodes.without();
+    private Runnable beforeEachAnswer = () -> {};
     private long millis;
     private long lastId;
 
@@ -105,6 +109,26 @@ class BadSectorRepairTest {
         assertThat(isSetAsideWithin(MINUTE_MILLIS)).isFalse();
     }
 
+    @Test
+    void an_incomplete_owner_does_not_vouch() {
+        lastDisk.losses.markIncomplete(PARTITION);
+
+        assertThat(isSetAsideWithin(MINUTE_MILLIS)).isFalse();
+    }
+
+    @Test
+    void answers_from_before_a_ring_change_do_not_count() {
+        beforeEachAnswer = () -> {
+            Topology before = cluster.view().topology();
+            Topology next = Topologies.of(before.epoch() + 1, before.settled(), null, null, false, new BitSet());
+            cluster = cluster.withView(Views.of(next, cluster.view().liveness()));
+        };
+        assertThat(isSetAsideWithin(MINUTE_MILLIS)).isFalse();
+
+        beforeEachAnswer = () -> {};
+        assertThat(isSetAsideWithin(2_000)).isTrue();
+    }
+
     private boolean isSetAsideWithin(long moreMillis) {
         for (long end = millis + moreMillis; millis < end; millis += 100) {
             repair.tick(at(SELF));
@@ -125,6 +149,7 @@ class BadSectorRepairTest {
                 if (message instanceof WitnessRequest request) {
                     witnesses.get(to).handle(node, request, at(to));
                 } else {
+                    beforeEachAnswer.run();
                     requests.replied(node, (Message.KeyReply) message, at(to));
                 }
             }

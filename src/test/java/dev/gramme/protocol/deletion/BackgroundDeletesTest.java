@@ -1,6 +1,7 @@
 package dev.gramme.protocol.deletion;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.deletion.BackgroundDelete.State;
@@ -344,5 +346,39 @@ class BackgroundDeletesTest {
         int records = store.states.get(BackgroundDeletes.RECORDS).siblings().size();
         assertEquals(BackgroundDeletes.MAX_OVER + 1, records);
         assertEquals(State.DONE, find(node, "later39").state());
+    }
+
+    @Test
+    void no_delete_begins_until_the_time_is_confirmed() {
+        store.trust = Now.Trust.UNCONFIRMED;
+        node.deletes.begin("d", RANGE, 2, answers::add);
+        store.pass(500);
+
+        assertEquals(List.of(new DeleteAnswer.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, false)), answers);
+        assertEquals(9, keys());
+    }
+
+    @Test
+    void a_request_that_was_not_stored_deletes_nothing() {
+        store.refusesWrites = true;
+        node.deletes.begin("d", RANGE, 2, answers::add);
+        store.pass(500);
+        store.refusesWrites = false;
+        store.pass(500);
+
+        assertInstanceOf(DeleteAnswer.Failed.class, answers.getLast());
+        assertEquals(9, keys());
+    }
+
+    @Test
+    void a_delete_is_done_only_after_a_strict_listing() {
+        store.hasMostOwners = false;
+        node.deletes.begin("d", RANGE, 2, answers::add);
+        store.pass(500);
+        assertFalse(find(node, "d").isOver());
+
+        store.hasMostOwners = true;
+        store.pass(500);
+        assertEquals(State.DONE, find(node, "d").state());
     }
 }

@@ -8,6 +8,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -35,6 +36,10 @@ final class SharedStore {
     /** Answers no delete of a value any more, as if too few nodes were up. */
     boolean refusesDeletes;
 
+    boolean refusesWrites;
+    boolean hasMostOwners = true;
+    Now.Trust trust = Now.Trust.CONFIRMED;
+
     long nowMillis = 1_000_000_000_000L;
 
     private final PriorityQueue<Task> tasks =
@@ -42,7 +47,7 @@ final class SharedStore {
     private long number;
 
     Now now() {
-        return new Now(nowMillis * 1_000_000, nowMillis);
+        return new Now(nowMillis * 1_000_000, nowMillis, nowMillis, trust);
     }
 
     void pass(long millis) {
@@ -108,7 +113,7 @@ final class SharedStore {
         @Override
         public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
             later(1, () -> {
-                if (refusesDeletes && Actions.isDelete(command)) {
+                if (refusesWrites || (refusesDeletes && Actions.isDelete(command))) {
                     then.accept(new PutOutcome.Failed(Failure.UNAVAILABLE, "too few nodes"), now());
                     return;
                 }
@@ -124,6 +129,10 @@ final class SharedStore {
             later(1, () -> {
                 if (!(command instanceof ListCommand.Keys keys)) {
                     then.accept(new ListOutcome.Dots(CausalContext.of(new Dot(actor, ++number))), now());
+                    return;
+                }
+                if (!hasMostOwners && keys.options().quorum() == Quorum.STRICT) {
+                    then.accept(new ListOutcome.Failed(Failure.UNAVAILABLE, "too few owners"), now());
                     return;
                 }
                 List<ListOutcome.Entry> entries = states.keySet().stream()

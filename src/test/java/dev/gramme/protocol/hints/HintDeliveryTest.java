@@ -193,6 +193,20 @@ class HintDeliveryTest {
         assertEquals(0, work.slices() + work.heldBack());
     }
 
+    @Test
+    void a_hint_stays_while_its_owner_refuses_it() {
+        three.down(absent);
+        three.send(coordinator, three.command(Key.of("b", "k"), CausalContext.EMPTY, "v"));
+        three.refusingDisk = absent::equals;
+        three.heal();
+        three.pass(500);
+        assertEquals(1, three.hints());
+
+        three.refusingDisk = node -> false;
+        three.pass(2_000);
+        assertEquals(0, three.hints());
+    }
+
     private List<Key> keysOf(String prefix, int partition, int count) {
         List<Key> keys = new ArrayList<>();
         for (int i = 0; keys.size() < count; i++) {

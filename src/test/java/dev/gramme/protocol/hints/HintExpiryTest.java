@@ -116,4 +116,17 @@ class HintExpiryTest {
             assertTrue(texts(kept).contains("new"), "acknowledged and lost, at offset " + offset);
         }
     }
+
+    @Test
+    void no_hint_expires_while_a_second_owner_is_down() {
+        MiniCluster cluster = new MiniCluster(
+                5, 5, 3, PlaneSettings.withHints(PlaneSettings.defaults(new NodeId("n"), 1), new HintLimits(1, 1)));
+        Key key = Key.of("b", "k");
+        cluster.owners(key).subList(1, 3).forEach(cluster::down);
+        cluster.send(cluster.owners(key).getFirst(), cluster.command(key, CausalContext.EMPTY, "v"));
+        cluster.pass(1_000);
+
+        assertTrue(cluster.count(MetricEvent.HINT_BOUND_MET) > 0);
+        assertEquals(0, cluster.count(MetricEvent.HINT_RETIRED));
+    }
 }

@@ -77,6 +77,22 @@ class EntryDeliveryTest {
         assertThat(sent).map(request -> request.items().getFirst().fence()).containsExactly(fence, fence, fence);
     }
 
+    @Test
+    void an_update_that_only_a_minority_has_stored_stays_pending() {
+        List<Boolean> delivered = new ArrayList<>();
+        DeliveryQueue.Additions additions = queue.additions();
+        additions.add(0, ENTRY, EntryState.absent(5), delivered::add);
+        additions.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
+        tick(atSecond(1));
+
+        pending.replied(
+                self,
+                new IndexReply(sent.getFirst().id(), List.of(new IndexReply.Answer(0, true, 0, PurgeFence.NONE))),
+                atSecond(1));
+
+        assertThat(delivered).containsExactly(false);
+    }
+
     private void add(EntryState state) {
         DeliveryQueue.Additions additions = queue.additions();
         additions.add(0, ENTRY, state, null);

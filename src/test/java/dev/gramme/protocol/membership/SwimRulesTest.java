@@ -346,6 +346,18 @@ class SwimRulesTest {
                         .toList());
     }
 
+    @Test
+    void a_node_outside_the_ring_is_not_forgotten_early() {
+        meet("a", 1, 5);
+        meet("b", 1, 5);
+        hear(B, 1, new Rumour.Accused(A, 5, true, B));
+        swim.advanceTime((Timings.DEFAULT.forgetMillis() - 1_000) * MILLI);
+
+        swim.forget(id -> false);
+
+        assertTrue(swim.records().containsKey(A));
+    }
+
     @ParameterizedTest
     @CsvSource({"here, DOWN", "there, SUSPECT"})
     void only_the_own_site_can_declare_a_neighbour_down(String siteOfAccuser, MemberStatus expected) {

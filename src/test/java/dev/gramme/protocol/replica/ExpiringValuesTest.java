@@ -15,9 +15,13 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -149,6 +153,22 @@ class ExpiringValuesTest {
                 four.put(owner, new PutCommand(KEY, delete.seen(), delete.seenTime(), tombstone, delete.options()));
         assertEquals(0, deleted.expiresMillis());
         assertTrue(four.held(owner, KEY).siblings().getFirst().content().tombstone());
+    }
+
+    @Test
+    void a_time_to_live_counts_from_the_latest_time_that_may_be_right() {
+        VersionMinter minter = new VersionMinter(new MemoryDisk(1), new HybridLogicalClock(), new CurrentRunDots());
+        PutCommand put = new PutCommand(
+                Key.of("b", "k"),
+                CausalContext.EMPTY,
+                0,
+                Content.value(Bytes.EMPTY, ""),
+                RequestOptions.DEFAULT.withTtlSeconds(1));
+
+        PutCommand dated = minter.withRequestTime(
+                put, BucketProperties.defaults("b", 3), new Now(0, 10_000, 70_000, Now.Trust.UNCONFIRMED));
+
+        assertEquals(71_000, dated.action().expiresMillis());
     }
 
     private PutOutcome.Written put(NodeId at, CausalContext seen, String value, int ttlSeconds) {

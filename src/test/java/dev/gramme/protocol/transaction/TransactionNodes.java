@@ -50,6 +50,8 @@ final class TransactionNodes {
     ClusterView view = FiveNodes.without().view();
     long shownBytes;
     boolean losesHeartbeats;
+    Now.Trust trust = Now.Trust.CONFIRMED;
+    long clockDoubtMillis;
 
     private final Timeline timeline = new Timeline();
     private final Map<NodeId, Member> members = new TreeMap<>();
@@ -169,7 +171,7 @@ final class TransactionNodes {
 
         @Override
         public Now now() {
-            return new Now(timeline.nowNanos(), millis());
+            return new Now(timeline.nowNanos(), millis(), millis() + clockDoubtMillis, trust);
         }
 
         @Override

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
@@ -249,5 +250,18 @@ class PartitionTransferTest extends TransferFixture {
                 new Message.PullPartition(1, 8, four.proposal.id(), null, false, 10, PurgeFence.NONE, List.of()));
         assertEquals(3, answers.size());
         answers.forEach(a -> assertEquals(ReplicaStatus.NOT_OWNER, ((Message.StatesPage) a).status()));
+    }
+
+    @Test
+    void a_source_sends_nothing_until_its_disk_is_checked() {
+        fill();
+        begin();
+        four.settled.memberIds().forEach(source -> nodes.setView(source, Views.withUncheckedDisk(nodes.view(source))));
+        nodes.pass(500);
+        assertEquals(0, pulled());
+
+        nodes.heal();
+        nodes.pass(500);
+        assertHoldsAll();
     }
 }

@@ -9,10 +9,13 @@ import dev.gramme.http.Chunks;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.rest.FixedBuckets;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Now;
 import dev.gramme.testing.Allocations;
 import dev.gramme.testing.MutatedInput;
+import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -117,5 +120,16 @@ class BatchBodyTest {
                 input -> parse(Bytes.of(input))
                         .operations()
                         .forEach(json -> BatchOperation.parse(json, null, "", new FixedBuckets(3, 8), 100, null)));
+    }
+
+    @Test
+    void a_past_expiry_is_refused_only_by_a_confirmed_time() {
+        JsonObject put =
+                JsonObject.of("op", "put", "bucket", "b", "key", "k", "text", "v", "expires", "2001-01-01T00:00:00Z");
+        Function<Now.Trust, BatchOperation> parse =
+                trust -> BatchOperation.parse(put, null, "", new FixedBuckets(3, 8, trust), 100, null);
+
+        assertEquals("v", parse.apply(Now.Trust.UNCONFIRMED).value().text());
+        assertThatThrownBy(() -> parse.apply(Now.Trust.CONFIRMED)).hasMessageContaining("2001-01-01");
     }
 }

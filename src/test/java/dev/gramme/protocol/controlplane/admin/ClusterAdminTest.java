@@ -602,4 +602,22 @@ class ClusterAdminTest {
         assertEquals(original.lineageIfFirst(), saved.topology().lineage());
         assertTrue(saved.incompleteBefore() > 0);
     }
+
+    @Test
+    void a_forced_removal_settles_only_when_every_other_member_reports_the_last_phase() {
+        down(N2);
+        assertEquals("", stage(StagedChange.Kind.REMOVE, N2, 0, null));
+        commit();
+        Proposal.Id removal = proposal().id();
+        allPublish(Phase.PREPARED);
+        for (int p = 0; p < 64; p++) {
+            agreement.handle(new ControlEvent.PartitionReceived(removal, p, 1, 1), NOW);
+        }
+        allPublish(Phase.LOCKED);
+        allPublish(Phase.READY, N4);
+        assertEquals(first, agreement.topology().settled());
+
+        allPublish(Phase.READY);
+        assertEquals(2, agreement.topology().settled().version());
+    }
 }

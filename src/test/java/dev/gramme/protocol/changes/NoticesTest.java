@@ -1,0 +1,111 @@
+package dev.gramme.protocol.changes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.dataplane.EmptyOutboxStore;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Shard;
+import dev.gramme.protocol.message.ShardMessage;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class NoticesTest implements PartialEffects {
+    private static final NodeId SELF = FiveNodes.OWNERS.getFirst();
+    private static final Shard SHARD = new Shard("b", 5, 0);
+
+    private final ClusterState cluster = FiveNodes.without()
+            .withBuckets(Catalogue.EMPTY.with(
+                    BucketProperties.defaults("b", 3).withStream(new ChangeStream(false, 1, SHARD.stream()))));
+    private final Set<Integer> incomplete = new HashSet<>();
+    private final PendingRequests requests = new PendingRequests();
+    private final Notices notices = new Notices(
+            SELF,
+            new Expiries(SELF),
+            new Flushes(SELF, LoopPartitions.ALL, new EmptyOutboxStore(), incomplete::contains),
+            new EmptyOutboxStore(),
+            requests);
+    private final List<Message> sent = new ArrayList<>();
+    private final List<Mutation> drops = new ArrayList<>();
+
+    @ParameterizedTest
+    @CsvSource({"OK, 1", "INCOMPLETE, 0"})
+    void a_notice_is_dropped_only_once_its_page_is_stored(ReplicaStatus answer, int dropped) {
+        VersionSet value = Register.alone(new Version(new Dot(7, 1), 1, Content.value(Bytes.EMPTY, "")));
+        notices.entriesFor(
+                new Mutation.SetState(FiveNodes.PARTITION, Key.of("b", "k"), value),
+                () -> VersionSet.EMPTY,
+                new WriteId(1),
+                atSecond(0));
+        notices.tick(atSecond(0));
+        long id = ((ShardMessage.Changed) sent.getFirst()).id();
+
+        requests.replied(SHARD.publisher(cluster.view()), new Message.ReplicaPutReply(id, answer), atSecond(0));
+        notices.tick(atSecond(1));
+
+        assertThat(drops).hasSize(dropped);
+    }
+
+    @Test
+    void an_incomplete_owner_does_not_claim_to_have_delivered_its_notices() {
+        notices.flush(SELF, new ShardMessage.Flush(1, SHARD, 1), atSecond(0));
+        incomplete.add(FiveNodes.PARTITION);
+        notices.flush(SELF, new ShardMessage.Flush(2, SHARD, 1), atSecond(0));
+
+        assertThat(sent)
+                .map(reply -> ((ShardMessage.Flushed) reply).isComplete())
+                .containsExactly(true, false);
+    }
+
+    private EventContext atSecond(int second) {
+        return new EventContext(cluster, new Now(second * 1_000_000_000L, 1), this);
+    }
+
+    @Override
+    public void send(NodeId to, Message message) {
+        sent.add(message);
+    }
+
+    @Override
+    public long nextId(RequestOrigin origin) {
+        return sent.size();
+    }
+
+    @Override
+    public WriteId persist(List<Mutation> mutations) {
+        drops.addAll(mutations);
+        return new WriteId(2);
+    }
+
+    @Override
+    public void await(WriteId writeId, WriteWaiter waiter) {
+        waiter.writeEnded(writeId, ReplicaStatus.OK, atSecond(0));
+    }
+}

@@ -1,0 +1,78 @@
+package dev.gramme.protocol.controlplane.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.ClusterIdentity;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class AdmissionRulesTest {
+    private static final long ID = 7;
+    private static final long OTHER_ID = 8;
+    private static final NodeId SELF = new NodeId("n1");
+    private static final MemberDescriptor CALLER = new MemberDescriptor(
+            new NodeId("n2"),
+            1,
+            1,
+            MemberDescriptor.Standing.SERVING,
+            "b",
+            "h",
+            "z",
+            100,
+            true,
+            MessageCodec.FORMAT,
+            "test",
+            0,
+            TransitionProgress.NONE);
+
+    private Ring ring = FiveNodes.without().view().ring();
+    private boolean isEmpty;
+
+    @Test
+    void a_node_with_the_id_of_another_cluster_is_refused() {
+        assertThat(admits(ID, ring.version())).isTrue();
+        assertThat(admits(OTHER_ID, ring.version())).isFalse();
+    }
+
+    @Test
+    void a_missed_ring_needs_a_majority_of_the_members_as_witnesses() {
+        assertThat(admits(ID, 2, "n2", "n3", "outsider")).isFalse();
+        assertThat(admits(ID, 2, "n2", "n3", "n4")).isTrue();
+    }
+
+    @Test
+    void a_restarted_lone_founder_gives_up_its_cluster_only_if_it_has_no_data() {
+        ring = Claim.first(8, 3, List.of(new RingMember(SELF, "z", 100)));
+        assertThat(admits(OTHER_ID, 2)).isFalse();
+
+        isEmpty = true;
+        assertThat(admits(OTHER_ID, 2)).isTrue();
+    }
+
+    private boolean admits(long clusterId, long ringVersion, String... witnesses) {
+        Set<Provenance.Fact> facts = Set.of(Provenance.Fact.MEMBER, Provenance.Fact.LISTS_RECEIVER);
+        List<AdmissionRules.Witness> all = Stream.of(witnesses)
+                .map(name -> new AdmissionRules.Witness(new NodeId(name), ringVersion, false))
+                .toList();
+        return new AdmissionRules(
+                        SELF,
+                        Topologies.settled(ring),
+                        ClusterIdentity.NONE.withId(ID),
+                        isEmpty,
+                        /* isFirstRun= */ false)
+                .objection(CALLER, new Provenance(clusterId, ringVersion, ring.hash(), facts, 0, ""), () -> all)
+                .isEmpty();
+    }
+}

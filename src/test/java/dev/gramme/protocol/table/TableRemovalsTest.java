@@ -1,0 +1,172 @@
+package dev.gramme.protocol.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.item.ItemWrites;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.text.Objection;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.pace.ReclaimPace;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.deletion.DeletionSettings;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.testing.generators.TestBudget;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The evidence that the upkeep of tables needs before it deletes an item. */
+class TableRemovalsTest implements TableAgreement.Node, LocalClient {
+    private static final String BUCKET = TableBuckets.next("shop", false, new TreeMap<>(), 0);
+    private static final Key ANN = Key.of(BUCKET, "ann");
+
+    private final MiniCluster nodes = new MiniCluster(1, 1);
+    private final NodeId self = nodes.ids.getFirst();
+    private final Timeline timeline = new Timeline();
+    private BucketProperties bucket;
+    private Now.Trust trust = Now.Trust.CONFIRMED;
+    private boolean hasMajorityForSettings = true;
+    private Runnable beforeWrite = () -> {};
+
+    @BeforeEach
+    void writeExpiredItem() {
+        ObjectNode definition =
+                ItemWrites.ALWAYS_WRITABLE.definition().deepCopy().put(Table.TIME_TO_LIVE, "until");
+        definition.remove(Table.TAGS);
+        bucket = TableBuckets.properties(BUCKET, Table.of(definition), true, 1).at(1);
+        nodes.bucket(bucket);
+        writeItemThatExpiresIn(-60);
+    }
+
+    @Test
+    void an_item_expires_only_by_a_confirmed_time() {
+        trust = Now.Trust.UNCONFIRMED;
+        assertThat(survivesScan()).isTrue();
+
+        trust = Now.Trust.CONFIRMED;
+        assertThat(survivesScan()).isFalse();
+    }
+
+    @Test
+    void an_item_expires_only_if_a_majority_has_the_ttl_setting() {
+        hasMajorityForSettings = false;
+        assertThat(survivesScan()).isTrue();
+
+        hasMajorityForSettings = true;
+        assertThat(survivesScan()).isFalse();
+    }
+
+    @Test
+    void an_item_that_is_renewed_during_the_scan_stays() {
+        beforeWrite = () -> writeItemThatExpiresIn(60);
+
+        assertThat(survivesScan()).isTrue();
+    }
+
+    @Test
+    void a_table_is_emptied_only_once_it_is_marked_as_deleted() {
+        BackgroundDeletes deletes = new BackgroundDeletes(
+                self,
+                nodes.ring.partitions(),
+                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000),
+                this,
+                new TestBudget());
+        DeletedTables tables = new DeletedTables(this, nodes::view, deletes);
+        tables.empty(() -> {});
+        timeline.runUntil(timeline.nowNanos() + Timeline.MILLI);
+        assertThat(deletes.running()).isEmpty();
+
+        bucket = bucket.retired().at(2);
+        nodes.bucket(bucket);
+        tables.empty(() -> {});
+        timeline.runUntil(timeline.nowNanos() + Timeline.MILLI);
+        assertThat(nodes.held(self, ANN).values()).isEmpty();
+    }
+
+    private void writeItemThatExpiresIn(int seconds) {
+        Item item = ItemWrites.KEY.with(
+                "until", new Value.Decimal(BigDecimal.valueOf(nodes.wallMillis() / 1_000 + seconds)));
+        nodes.send(
+                self,
+                nodes.command(ANN, CausalContext.EMPTY, StoredItems.encode(item).text())
+                        .withMode(Preconditions.NONE));
+    }
+
+    private boolean survivesScan() {
+        new ExpiryScan(self, "scan", this, nodes::view, new InternalClient(this), new ReclaimPace(1_000), reads -> {})
+                .nextTable();
+        timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
+        return !nodes.held(self, ANN).values().isEmpty();
+    }
+
+    private Now now() {
+        return new Now(timeline.nowNanos(), nodes.wallMillis(), nodes.wallMillis(), trust);
+    }
+
+    @Override
+    public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
+        boolean fails = !hasMajorityForSettings && command.key().bucket().equals(Catalogue.AGREEMENTS);
+        GetOutcome outcome = fails
+                ? new GetOutcome.Failed(Failure.UNAVAILABLE, "no majority")
+                : nodes.gets.get(nodes.send(self, command));
+        after(0, now -> then.accept(outcome, now));
+    }
+
+    @Override
+    public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
+        beforeWrite.run();
+        after(0, now -> then.accept(nodes.puts.get(nodes.send(self, command)), now));
+    }
+
+    @Override
+    public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
+        after(0, now -> then.accept(nodes.lists.get(nodes.send(self, command)), now));
+    }
+
+    @Override
+    public void after(int millis, Consumer<Now> then) {
+        timeline.after(millis * Timeline.MILLI, () -> then.accept(now()));
+    }
+
+    @Override
+    public Catalogue catalogue() {
+        return Catalogue.EMPTY.with(bucket);
+    }
+
+    @Override
+    public void draft(BucketProperties drafted, BiConsumer<BucketProperties, Optional<Objection>> then) {
+        throw new AssertionError("drafts " + drafted);
+    }
+
+    @Override
+    public void learn(List<BucketProperties> buckets, Runnable then) {
+        throw new AssertionError("learns " + buckets);
+    }
+}
