@@ -271,7 +271,18 @@ final class Passes {
                 break;
             }
         }
-        return new Stored(store.list(partition, allMarks, Indexes.MAX_OF_CLUSTER, wallMillis), hiddenBuckets);
+        return new Stored(listAll(partition, allMarks, wallMillis), hiddenBuckets);
+    }
+
+    /** A store's page may end early, for example among the tombstones of earlier marks. */
+    private KeyPage listAll(int partition, KeyRange range, long wallMillis) {
+        KeyPage page = store.list(partition, range, Indexes.MAX_OF_CLUSTER, wallMillis);
+        List<KeyPage.ListedKey> all = new ArrayList<>(page.keys());
+        while (page.last() instanceof FullName last) {
+            page = store.list(partition, range.behind(last), Indexes.MAX_OF_CLUSTER, wallMillis);
+            all.addAll(page.keys());
+        }
+        return new KeyPage(all, null);
     }
 
     private static KeyRange entriesOf(String hidden) {
