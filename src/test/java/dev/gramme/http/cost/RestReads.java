@@ -47,6 +47,8 @@ final class RestReads {
                 page("strong-records/ann/?values=true&from=r2&", 1),
                 page("plain?", PAGE).ofEveryNode(),
                 page("plain?values=true&", 3 * PAGE).ofEveryNode(),
+                page("strong?", 2 * PAGE).ofEveryNode(),
+                get("/v1/kv/strong?prefix=k7.", "/keys", 1, 2).ofEveryNode(),
                 page("strong?values=true&", 2 * PAGE).ofEveryNode(),
                 page("strong-records?values=true&", 2).ofEveryNode(),
                 page("plain?index=city&equals=Oslo&", 1),

@@ -56,7 +56,7 @@ final class ListOperation extends Operation {
     private final long deadlineNanos;
     private final PageHedge hedge;
 
-    /** Null unless this node compares the values of a strong bucket. */
+    /** Null unless this node compares the states of a strong bucket. */
     private final @Nullable StrongPage strong;
 
     /** The index of the first candidate that has not been asked. */

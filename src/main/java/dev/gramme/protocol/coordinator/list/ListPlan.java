@@ -91,6 +91,11 @@ sealed interface ListPlan {
         return cluster.bucket(keys.range().bucket()).policy() == ConflictPolicy.STRONG;
     }
 
+    /** Whether a key needs its state even if all pages list its name: see {@link StrongPage}. */
+    static boolean needsStates(ListCommand.Keys keys, ClusterState cluster) {
+        return keys.values() || isStrong(keys, cluster);
+    }
+
     /** Like a get, a listing of a strong bucket needs more than half of the owners, whatever quorum it asks for. */
     private static ListCommand.Keys withMajorityIfStrong(ListCommand.Keys keys, ClusterState cluster) {
         if (!isStrong(keys, cluster)) {

@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator.list;
 
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The last step of a listing ({@link ListOperation}). By then several owners have each sent a page of key names, and
  * the pages are merged into one. This class gets those of its keys on which the owners differ, or all keys if the
- * client wants their values. A few gets run at a time, and keys that turn out to have no value are left out.
+ * client wants their values or the bucket is strong. A few gets run at a time, and keys that turn out to have no value
+ * are left out.
  *
  * <p>The page ends early if its values are large, if time runs short, or before the first key for which there is no
  * memory. The client then continues with the next page.
@@ -26,6 +28,7 @@ final class ListedKeyReads {
 
     private final KeyPage page;
     private final boolean withValues;
+    private final boolean readsAll;
     /** After this time the page ends early, so that the client has it before its deadline. */
     private final long untilNanos;
 
@@ -62,12 +65,13 @@ final class ListedKeyReads {
 
     private GetOutcome.@Nullable Failed failure;
 
-    ListedKeyReads(KeyPage page, boolean withValues, Reservation memory, long untilNanos, PageCompletion getter) {
+    ListedKeyReads(KeyPage page, ListCommand.Keys command, boolean readsAll, long untilNanos, PageCompletion getter) {
         this.page = page;
-        this.withValues = withValues;
+        this.withValues = command.values();
+        this.readsAll = readsAll;
         this.untilNanos = untilNanos;
         this.getter = getter;
-        this.memory = memory;
+        this.memory = command.memory();
         this.readAheadMemory = memory.part(ReadWindow.MAX_BYTES);
         this.end = page.keys().size();
         this.found = new GetOutcome.Read[page.keys().size()];
@@ -84,11 +88,11 @@ final class ListedKeyReads {
             return;
         }
         isStarting = true;
-        while (inFlight < (withValues ? window.size(MAX_IN_FLIGHT) : MAX_IN_FLIGHT) && isMoreWanted(event)) {
+        while (inFlight < (readsAll ? window.size(MAX_IN_FLIGHT) : MAX_IN_FLIGHT) && isMoreWanted(event)) {
             int position = next++;
             KeyPage.ListedKey key = page.keys().get(position);
-            // A key is certain if all pages agree that it has a value. Its name can be listed without a get.
-            if (withValues || !key.certain()) {
+            // A key is certain if all pages agree that it has a value.
+            if (readsAll || !key.certain()) {
                 inFlight++;
                 startGet(position, key, then, event);
             }
@@ -129,11 +133,11 @@ final class ListedKeyReads {
         switch (outcome) {
             case GetOutcome.Read read -> {
                 withoutValue.set(position, read.visible().values().isEmpty());
+                long bytes = StateCodec.sizeHint(read.versions());
+                window.ended(bytes);
                 if (withValues) {
                     found[position] = read;
-                    long bytes = StateCodec.sizeHint(read.versions());
                     valueBytes += bytes;
-                    window.ended(bytes);
                 }
             }
             case GetOutcome.Failed failed

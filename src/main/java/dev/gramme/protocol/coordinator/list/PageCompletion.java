@@ -51,7 +51,8 @@ final class PageCompletion extends Operation {
         this.context = context;
         // After half of the remaining time no further get begins, so that a shorter page still arrives in time.
         long halfTimeNanos = event.nanos() + (deadlineNanos - event.nanos()) / 2;
-        this.reads = new ListedKeyReads(merged.page(), command.values(), command.memory(), halfTimeNanos, this);
+        this.reads = new ListedKeyReads(
+                merged.page(), command, ListPlan.needsStates(command, event.cluster()), halfTimeNanos, this);
     }
 
     void startAfter(Operation source, EventContext event) {

@@ -16,6 +16,9 @@ import java.util.List;
  * including this node, holds the same state on its disk, and has promised nothing beyond it. So each value is
  * linearizable, though the page is not a snapshot.
  *
+ * <p>Names are judged in the same way. That a majority holds some value proves nothing: one owner may have missed the
+ * key's delete, and another may have accepted a later put that never takes effect.
+ *
  * <p>This node must hold the state from before the others are asked until they have answered. If one of them loses its
  * disk meanwhile, it then gets the state back from here. That is why only an owner can compare such pages.
  */
@@ -29,9 +32,9 @@ final class StrongPage {
         this.actor = proposer.actor();
     }
 
-    /** Whether the command wants the values of a strong bucket, and its owners can compare them by the page. */
+    /** Whether the command lists a strong bucket whose owners can compare their states by the page. */
     static boolean isPossible(ListCommand.Page command, ClusterState cluster) {
-        if (!(command instanceof ListCommand.Keys keys && keys.values() && ListPlan.isStrong(keys, cluster))) {
+        if (!(command instanceof ListCommand.Keys keys && ListPlan.isStrong(keys, cluster))) {
             return false;
         }
         List<List<NodeId>> quorums = cluster.view().topology().quorums(command.partition());

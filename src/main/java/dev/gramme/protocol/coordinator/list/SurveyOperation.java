@@ -44,6 +44,9 @@ public final class SurveyOperation extends Operation {
     private final ListCommand.Page command;
     private final CoordinatorContext context;
     private final RequestKind kind;
+    /** If so, the survey can only tell which partitions are empty. */
+    private final boolean needsStates;
+
     private final long strictRing;
     private final long deadlineNanos;
 
@@ -64,6 +67,7 @@ public final class SurveyOperation extends Operation {
         this.command = command;
         this.context = context;
         this.kind = command instanceof ListCommand.Keys ? RequestKind.KEY_SURVEY : RequestKind.BUCKET_SURVEY;
+        this.needsStates = command instanceof ListCommand.Keys keys && ListPlan.needsStates(keys, event.cluster());
         this.strictRing =
                 command.options().strict() ? event.cluster().view().ring().version() : 0;
         this.deadlineNanos = event.nanosIn(command.options().timeoutMillis());
@@ -155,8 +159,8 @@ public final class SurveyOperation extends Operation {
             case ListCommand.Sorted sorted ->
                 throw new IllegalArgumentException("it has only one partition: " + sorted);
             case ListCommand.Keys keys -> {
-                // Values are read by the loop of their partition, so it only matters whether there are any.
-                int maxKeys = keys.values() ? 1 : Math.min(keys.limit(), MAX_KEYS_PER_PARTITION);
+                // States are read by the loop of their partition, so it only matters whether there are any.
+                int maxKeys = needsStates ? 1 : Math.min(keys.limit(), MAX_KEYS_PER_PARTITION);
                 yield new ListRequest.Keys(id, first, strictRing, keys.range(), maxKeys, /* withStates= */ false);
             }
             case ListCommand.Buckets buckets -> new ListRequest.Buckets(id, first, buckets.after());
@@ -250,7 +254,7 @@ public final class SurveyOperation extends Operation {
         }
         SortedMap<Integer, ListOutcome> pages = new TreeMap<>();
         for (int i = 0; i < partitions.size(); i++) {
-            if (partitions.get(i).outcome(command) instanceof ListOutcome page) {
+            if (partitions.get(i).outcome(command, needsStates) instanceof ListOutcome page) {
                 pages.put(partition + i, page);
             }
         }

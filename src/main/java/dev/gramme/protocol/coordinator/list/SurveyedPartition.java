@@ -52,7 +52,7 @@ final class SurveyedPartition {
 
     /** Returns what a {@link ListOperation} would; null if pages are missing, or if that needs gets or more pages. */
     @Nullable
-    ListOutcome outcome(ListCommand.Page command) {
+    ListOutcome outcome(ListCommand.Page command, boolean needsStates) {
         if (pages.size() < needed) {
             return null;
         }
@@ -71,7 +71,7 @@ final class SurveyedPartition {
         if (isEmpty) {
             return new ListOutcome.Keys(List.of(), null);
         }
-        return keys.values() ? null : namesIfAgreed(listed, keys);
+        return needsStates ? null : namesIfAgreed(listed, keys);
     }
 
     private static @Nullable ListOutcome namesIfAgreed(List<KeyPage> pages, ListCommand.Keys command) {

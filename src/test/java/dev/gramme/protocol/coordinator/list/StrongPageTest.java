@@ -14,7 +14,10 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.MetricEvent;
@@ -135,6 +138,53 @@ class StrongPageTest {
 
         assertThat(values(cluster.list(owner, page))).containsExactly("old");
         assertThat(gets()).isOne();
+        cluster.list(owner, names());
+        assertThat(gets()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_name_is_listed_only_once_a_majority_has_its_value(boolean atOwner) {
+        leavePutUndecidedAfterMissedDelete();
+
+        ListOutcome.Keys listed = (ListOutcome.Keys) cluster.list(atOwner ? owner : cluster.nonOwner(key), names());
+
+        assertThat(listed.entries()).containsExactly(new ListOutcome.Entry(key.fullName(), null));
+        assertThat(MiniCluster.texts(cluster.held(owners.getLast(), key))).containsExactly("undecided");
+    }
+
+    @Test
+    void a_survey_leaves_strong_names_to_a_listing() {
+        long request = cluster.send(owner, new ListCommand.Survey(names(), partition + 1));
+
+        assertThat(cluster.lists.get(request)).isEqualTo(new ListOutcome.Survey(new TreeMap<>()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void names_at_rest_need_no_gets(boolean atOwner) {
+        ListOutcome.Keys listed = (ListOutcome.Keys) cluster.list(atOwner ? owner : cluster.nonOwner(key), names());
+
+        assertThat(listed.entries()).containsExactly(new ListOutcome.Entry(key.fullName(), null));
+        assertThat(gets()).isZero();
+    }
+
+    /** The first and the last owner then have values, and only the second, which is down, has the decided delete. */
+    private void leavePutUndecidedAfterMissedDelete() {
+        long time = Register.of(cluster.held(owner, key)).promised().time();
+        accept(owners.get(1), time + 1, Content.delete());
+        accept(owner, time + 2, Content.value(Bytes.utf8("undecided"), "text/plain"));
+        cluster.silentlyDown(owners.get(1));
+    }
+
+    private void accept(NodeId acceptor, long time, Content content) {
+        VersionSet state = Register.proposed(
+                new Ballot(time, 7, 0), new Version(new Dot(time, 1), time, content), Bytes.EMPTY, null, Bytes.EMPTY);
+        cluster.disks.get(acceptor).apply(new Mutation.SetState(partition, key, state));
+    }
+
+    private ListCommand.Keys names() {
+        return new ListCommand.Keys(partition, ALL, 100, false, MiniCluster.options(0, 0, false, 5_000));
     }
 
     private List<String> listDuring(Runnable change) {
