@@ -15,9 +15,15 @@ public enum Feature {
     BACKGROUND_DELETES,
     DOCUMENTS,
     STRONG_KEYS,
+    /** Strong keys are listed while their writes are undecided. */
+    UNDECIDED_WRITES,
     TRANSACTIONS,
     /** DynamoDB's writes. */
     ITEMS,
+    /** Listings of whole buckets, and batches. */
+    LISTINGS,
+    /** DynamoDB's Query and Scan. */
+    QUERIES,
     RECORDS,
     INDEXES,
     /** One bucket has a change stream. */
@@ -25,6 +31,8 @@ public enum Feature {
 
     /** Returns the features without which this one can't run. */
     Set<Feature> needs() {
-        return this == TRANSACTIONS ? Set.of(STRONG_KEYS) : this == ITEMS ? Set.of(DOCUMENTS, STRONG_KEYS) : Set.of();
+        return this == TRANSACTIONS || this == UNDECIDED_WRITES
+                ? Set.of(STRONG_KEYS)
+                : this == ITEMS ? Set.of(DOCUMENTS, STRONG_KEYS) : Set.of();
     }
 }

@@ -142,6 +142,11 @@ final class FeatureScenarios {
                     .with(Workload.ITEMS),
             of("items during an upgrade", Fault.CLEAN_RESTART, Fault.DUPLICATE, Fault.DELAY)
                     .with(Workload.ITEMS_DURING_UPGRADE),
+            of("listings of undecided strong keys", Fault.DUPLICATE).with(Feature.UNDECIDED_WRITES, Feature.RECORDS),
+            of("queries during crashes and network partitions", Fault.CRASH, Fault.ISOLATE_ONE, Fault.DROP)
+                    .with(Feature.QUERIES, Feature.SMALL_PAGES),
+            changing("queries while nodes join and leave", Fault.JOIN, Fault.LEAVE)
+                    .with(Feature.QUERIES),
             of("listings beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.LISTED),
             of("listings beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE, Fault.REORDER)
                     .with(Workload.LISTED)

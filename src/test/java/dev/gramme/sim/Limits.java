@@ -35,9 +35,15 @@ public final class Limits {
         return retryWindow;
     }
 
+    /** Returns how many keys a store examines for one page of a listing. */
+    int pageKeys() {
+        return scenario.has(Feature.SMALL_PAGES) ? 2 : Integer.MAX_VALUE;
+    }
+
     DataPlaneSettings appliedTo(DataPlaneSettings usual) {
         DataPlaneSettings settings = PlaneSettings.withRetryWindow(
                 PlaneSettings.withPulls(usual, usual.pullsAtOnce(), pullPageBytes), retryWindow);
+        settings = PlaneSettings.withHintBatch(settings, Math.min(usual.hintBatch(), pageKeys()));
         return scenario.has(Feature.TINY_QUEUES) ? PlaneSettings.withRequests(settings, 2, 3) : settings;
     }
 }

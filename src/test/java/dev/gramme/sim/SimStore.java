@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.changes.Page;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.BulkStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -79,7 +80,13 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements S
     @Override
     public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
         node.disk().readErrors().scan(partition);
-        return StatePages.list(visible().partition(partition), range, maxKeys, withStates, wallMillis);
+        return StatePages.list(
+                visible().partition(partition),
+                range,
+                maxKeys,
+                node.cluster().limits().pageKeys(),
+                withStates,
+                wallMillis);
     }
 
     @Override

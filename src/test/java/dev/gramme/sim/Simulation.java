@@ -35,6 +35,7 @@ import dev.gramme.sim.clients.Lister;
 import dev.gramme.sim.clients.RecordBatcher;
 import dev.gramme.sim.clients.RestClient;
 import dev.gramme.sim.clients.StrongClient;
+import dev.gramme.sim.clients.UndecidedWrites;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.faults.Fault;
@@ -50,6 +51,8 @@ import dev.gramme.sim.history.PurgedStates;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Tally;
 import dev.gramme.sim.history.Write;
+import dev.gramme.sim.queries.PagesShowEachItemOnce;
+import dev.gramme.sim.queries.QueriedTable;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
 import dev.gramme.sim.tables.SessionTables;
@@ -156,13 +159,19 @@ public final class Simulation {
         Lister lister = new Lister(cluster);
         Batcher batcher = new Batcher(cluster);
         RecordBatcher recordBatcher = new RecordBatcher(cluster);
-        if (cluster.workload().equals(Workload.LISTED)) {
+        if (cluster.scenario().has(Feature.LISTINGS) || cluster.scenario().has(Feature.RECORDS)) {
             lister.begin();
+        }
+        if (cluster.scenario().has(Feature.LISTINGS)) {
             batcher.begin();
-        } else if (cluster.scenario().has(Feature.RECORDS)) {
-            lister.begin();
+        }
+        if (cluster.scenario().has(Feature.RECORDS)) {
             recordBatcher.begin();
         }
+        UndecidedWrites undecided = new UndecidedWrites(cluster);
+        undecided.begin();
+        Optional<QueriedTable> queried = QueriedTable.of(cluster);
+        queried.ifPresent(QueriedTable::begin);
         BulkDeleter deleter = cluster.bulkDeleter();
         if (deleter != null) {
             deleter.begin();
@@ -201,6 +210,8 @@ public final class Simulation {
         advance(SETTLE_NANOS);
         clients.forEach(Client::finish);
         lister.finish();
+        undecided.finish();
+        queried.ifPresent(QueriedTable::finish);
         batcher.finish();
         recordBatcher.finish();
         restClients.forEach(RestClient::finish);
@@ -233,6 +244,7 @@ public final class Simulation {
         cluster.separation().checkOneId(cluster);
         cluster.readability().hintsDelivered();
         report(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));
+        queried.ifPresent(table -> report(PagesShowEachItemOnce.class, table.violations()));
         String unlisted = lister.listsBuckets() ? lister.listAll() : null;
         if (unlisted != null) {
             report(ListingsAreComplete.class, List.of(unlisted));

@@ -158,6 +158,7 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS -> Formats.FIRST;
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
+            case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;
             case INDEXES -> Formats.PROJECTIONS;
             default -> Formats.TRANSACTIONS;

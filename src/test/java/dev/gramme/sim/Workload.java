@@ -42,7 +42,7 @@ public enum Workload {
      * Many keys, deletes and some expiries, with a client that lists the keys ({@link Lister}) and one that sends
      * batches ({@link Batcher}).
      */
-    LISTED(8, 3, 60, 100, 0.6, 0.2, 0.5, 0.05, 3),
+    LISTED(8, 3, 60, 100, 0.6, 0.2, 0.5, 0.05, 3, Feature.LISTINGS),
 
     /** Like {@link #LISTED}, but most values are records, and {@link RecordBatcher} sends the batches. */
     RECORDS(8, 3, 48, 100, 0.6, 0.2, 0.5, 0.05, 3, Feature.RECORDS),

@@ -112,6 +112,24 @@ public final class PlaneSettings {
                 s.retryWindow());
     }
 
+    public static DataPlaneSettings withHintBatch(DataPlaneSettings s, int hints) {
+        return new DataPlaneSettings(
+                s.self(),
+                s.loops(),
+                s.maxRequestsPerLoop(),
+                s.maxInFlightPerPeer(),
+                s.hedgeCapMillis(),
+                s.replicaTimeoutMillis(),
+                hints,
+                s.pullsAtOnce(),
+                s.pullPageBytes(),
+                s.exchanges(),
+                s.hints(),
+                s.purges(),
+                s.heapBytes(),
+                s.retryWindow());
+    }
+
     public static DataPlaneSettings withPurges(DataPlaneSettings s, PurgeLimits bounds) {
         return new DataPlaneSettings(
                 s.self(),

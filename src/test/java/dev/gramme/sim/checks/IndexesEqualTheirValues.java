@@ -9,6 +9,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -118,8 +119,8 @@ public final class IndexesEqualTheirValues {
             }
         }
         states.forEach((key, state) -> {
-            boolean isKnown =
-                    known.contains(key.bucket()) || known.contains(key.sort().text());
+            boolean isKnown = Stream.of(key.bucket(), key.sort().text())
+                    .anyMatch(hidden -> known.contains(hidden) || TableBuckets.isOfIndex(hidden));
             if (Entries.isHidden(key.bucket())
                     && !Bucket.isStrong(key)
                     && !isKnown

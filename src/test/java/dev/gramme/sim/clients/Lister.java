@@ -5,9 +5,12 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.paging.KeyListing;
+import dev.gramme.protocol.paging.ListPosition;
 import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
@@ -18,7 +21,11 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.ListedPage;
 import dev.gramme.sim.history.Read;
+import dev.gramme.sim.queries.NodeReadings;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A client that lists one bucket or range of records after the other, page by page, through any node that serves. */
@@ -36,7 +43,7 @@ public final class Lister {
     private final Timeline timeline;
     private final Randomness random;
     private final Randomness surveys;
-    private int listings;
+
     private boolean finished;
     private @Nullable String gaveUp;
 
@@ -48,12 +55,16 @@ public final class Lister {
     }
 
     public void begin() {
-        timeline.after(random.exponential(MEAN_PAUSE_MILLIS * Timeline.MILLI), () -> {
+        long pauseMillis = cluster.scenario().has(Feature.LISTINGS) && cluster.workload() != Workload.LISTED
+                ? 3 * MEAN_PAUSE_MILLIS
+                : MEAN_PAUSE_MILLIS;
+        timeline.after(random.exponential(pauseMillis * Timeline.MILLI), () -> {
             if (!finished) {
                 String bucket = random.chance(0.7) ? Bucket.SIBLINGS : Bucket.LAST_WRITE_WINS;
                 Bytes prefix = random.chance(0.2) ? Bytes.utf8("cold1") : Bytes.EMPTY;
                 int r = 1 + random.below(cluster.scenario().replicas());
-                Listing listing = new Listing(++listings, false, random.chance(0.8), r, 1 + random.below(6));
+                Listing listing =
+                        new Listing(cluster.history().nextListing(), false, random.chance(0.8), r, 1 + random.below(6));
                 KeyRange range = cluster.scenario().has(Feature.RECORDS) && (!listsBuckets() || random.chance(0.8))
                         ? someRecords(bucket, random, true)
                         : keys(bucket, prefix, cluster);
@@ -64,7 +75,7 @@ public final class Lister {
 
     /** Whether it lists whole buckets too. That takes a request for each partition. */
     public boolean listsBuckets() {
-        return cluster.workload().equals(Workload.LISTED) || cluster.workload().equals(Workload.RECORDS);
+        return cluster.scenario().has(Feature.LISTINGS) || cluster.workload().equals(Workload.RECORDS);
     }
 
     /** Returns the keys with this prefix, and their records. */
@@ -91,10 +102,10 @@ public final class Lister {
     /** Lists both buckets once the cluster has converged. Returns why that failed; null if it did not. */
     public @Nullable String listAll() {
         for (String bucket : new String[] {Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS}) {
-            Listing listing = new Listing(++listings, true, true, cluster.bucketQuorum(), 3);
+            Listing listing = new Listing(cluster.history().nextListing(), true, true, cluster.bucketQuorum(), 3);
             gaveUp = "the listing did not end";
             list(listing, 0, keys(bucket, Bytes.EMPTY, cluster), 1);
-            for (int i = 0; i < 60 && gaveUp != null; i++) {
+            for (int i = 0; i < 240 && gaveUp != null; i++) {
                 timeline.runUntil(timeline.nowNanos() + Timeline.SECOND / 4);
             }
             if (gaveUp != null) {
@@ -124,6 +135,8 @@ public final class Lister {
         long invoked = timeline.nowNanos();
         if (!range.isOfOneKey() && surveys.chance(0.2)) {
             survey(process, command, r, listing.strict());
+        } else if (surveys.chance(0.1)) {
+            readRestPage(process, command, r, listing.strict());
         }
         new ReplyOrTimeout<ListOutcome>(timeline, TIMEOUT_MILLIS * Timeline.MILLI + GRACE_NANOS, outcome -> {
                     if (outcome instanceof ListOutcome.Keys page) {
@@ -171,26 +184,67 @@ public final class Lister {
 
     /** A survey counts as a listing of its own, whose pages are checked like all others. */
     private void survey(NodeProcess process, ListCommand.Keys first, int r, boolean strict) {
-        long invoked = timeline.nowNanos();
-        int number = ++listings;
+        BiConsumer<Integer, ListOutcome> record = recorder(process, first.range(), r, strict);
         process.list(new ListCommand.Survey(first, cluster.partitions()), outcome -> {
             if (outcome instanceof ListOutcome.Survey survey) {
-                survey.pages()
-                        .forEach((partition, page) -> cluster.history()
-                                .add(new ListedPage(
-                                        number,
-                                        false,
-                                        partition,
-                                        cluster.partitions(),
-                                        first.range(),
-                                        process.node(),
-                                        r,
-                                        strict,
-                                        invoked,
-                                        timeline.nowNanos(),
-                                        (ListOutcome.Keys) page)));
+                survey.pages().forEach(record);
             }
         });
+    }
+
+    /** Reads a page as the REST API does, and records its part of each partition that it claims to cover. */
+    private void readRestPage(NodeProcess process, ListCommand.Keys first, int r, boolean strict) {
+        KeyRange range = first.range();
+        BiConsumer<Integer, ListOutcome> record = recorder(process, range, r, strict);
+        ListPosition from = new ListPosition(
+                range,
+                2 * first.limit(),
+                first.values(),
+                first.options(),
+                first.partition(),
+                range.endPartition(cluster.partitions()),
+                range);
+        KeyListing listing = new KeyListing(timeline::nowNanos, from, Reservation.UNCOUNTED);
+        NodeReadings.run(
+                listing.read(),
+                process,
+                timeline,
+                page -> {
+                    Map<Integer, List<ListOutcome.Entry>> found = page.entries().stream()
+                            .collect(Collectors.groupingBy(entry ->
+                                    cluster.partitionOf(Key.of(range.bucket(), entry.name(), cluster.partitions()))));
+                    int reached = page.position().partition();
+                    for (int partition = from.partition(); partition < reached; partition++) {
+                        record.accept(partition, new ListOutcome.Keys(found.getOrDefault(partition, List.of()), null));
+                    }
+                    if (found.containsKey(reached)) {
+                        record.accept(
+                                reached,
+                                new ListOutcome.Keys(
+                                        found.get(reached),
+                                        found.get(reached).getLast().name()));
+                    }
+                },
+                () -> {});
+    }
+
+    /** Returns a function that records pages, by partition, of a listing that begins now. */
+    private BiConsumer<Integer, ListOutcome> recorder(NodeProcess process, KeyRange range, int r, boolean strict) {
+        long invoked = timeline.nowNanos();
+        int number = cluster.history().nextListing();
+        return (partition, page) -> cluster.history()
+                .add(new ListedPage(
+                        number,
+                        false,
+                        partition,
+                        cluster.partitions(),
+                        range,
+                        process.node(),
+                        r,
+                        strict,
+                        invoked,
+                        timeline.nowNanos(),
+                        (ListOutcome.Keys) page));
     }
 
     private void goOn(Listing listing, int partition, KeyRange range, @Nullable FullName last) {

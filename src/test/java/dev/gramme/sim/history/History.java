@@ -59,6 +59,7 @@ public final class History {
     /** The end of each period in which some disk had read errors, by its beginning. */
     private final SortedMap<Long, Long> readErrors = new TreeMap<>();
 
+    private int listings;
     private boolean mixedPrograms;
     private long upgradedNanos = Long.MAX_VALUE;
     private long votesLostNanos = Long.MAX_VALUE;
@@ -164,6 +165,10 @@ public final class History {
     /** Returns whether {@link #votesLostNanos} has come. */
     public boolean mayHaveLostVotes() {
         return votesLostNanos < Long.MAX_VALUE;
+    }
+
+    public int nextListing() {
+        return ++listings;
     }
 
     public void add(ListedPage page) {

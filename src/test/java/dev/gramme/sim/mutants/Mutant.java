@@ -55,6 +55,7 @@ import dev.gramme.sim.checks.history.ValuesAreAsWritten;
 import dev.gramme.sim.checks.history.ValuesExpireOnTime;
 import dev.gramme.sim.checks.history.WritersSeeTheirWrites;
 import dev.gramme.sim.faults.pods.PodsFollowTheirSize;
+import dev.gramme.sim.queries.PagesShowEachItemOnce;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
 import java.util.function.Supplier;
@@ -258,6 +259,10 @@ enum Mutant {
             "records beside crashes", BatchesAreStoredWhole.class, RecordMutants.SendsRecordsOneByOne::new),
     WRITES_REPEATED_BATCHES_TWICE(
             "listings beside isolated nodes", SiblingsAreConcurrent.class, RequestMutants.IgnoresIdempotencyKeys::new),
+    CUTS_QUERIES_SHORT(
+            "queries during crashes and network partitions",
+            PagesShowEachItemOnce.class,
+            ListingMutants.CutsListingsShort::new),
     CUTS_LISTINGS_SHORT(
             "listings beside isolated nodes", ListingsAreComplete.class, ListingMutants.CutsListingsShort::new),
     DELETES_LATER_WRITES(

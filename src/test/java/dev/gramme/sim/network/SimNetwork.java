@@ -90,6 +90,7 @@ public final class SimNetwork {
 
     private ToLongBiFunction<NodeId, NodeId> distanceNanos = (from, to) -> 0;
     private BiPredicate<NodeId, NodeId> losesVersions = (from, to) -> false;
+    private BiPredicate<NodeId, Message.KeyRequest> losesRequests = (to, request) -> false;
 
     public SimNetwork(Timeline timeline, Trace trace, Randomness random) {
         this.timeline = timeline;
@@ -110,6 +111,11 @@ public final class SimNetwork {
     /** Sets the links that lose each version for a replica, and nothing else. */
     public void loseVersions(BiPredicate<NodeId, NodeId> links) {
         losesVersions = links;
+    }
+
+    /** Selects requests that are lost, by their receivers. */
+    public void loseRequests(BiPredicate<NodeId, Message.KeyRequest> lost) {
+        losesRequests = lost;
     }
 
     /** Gives each link this bandwidth in each direction, for the rest of the run. */
@@ -199,6 +205,7 @@ public final class SimNetwork {
                 Arrays.hashCode(bytes.array()) * 31L + from.hashCode() * 17L + to.hashCode(),
                 () -> from + " -> " + to + " " + message);
         if (random.chance(conditions.dropShare())
+                || (message instanceof Message.KeyRequest request && losesRequests.test(to, request))
                 || (message instanceof Message.ReplicaPut && losesVersions.test(from, to))) {
             return;
         }

@@ -25,6 +25,7 @@ import dev.gramme.sim.clients.IndexedBucket;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,7 +86,7 @@ public final class LocalIndexesAreConsistent {
     }
 
     public List<String> violations() {
-        return cluster.history().mayHaveLostVotes() ? List.of() : violations;
+        return violations;
     }
 
     private void actNowAndThen() {
@@ -161,6 +162,11 @@ public final class LocalIndexesAreConsistent {
                 && (page.last() == null || range.order().compare(position, page.last()) <= 0);
         if (!shown.equals(shown.stream().filter(isCovered).sorted(range.order()).toList())) {
             violations.add("the page from " + beganNanos + " ns is out of order or out of range: " + shown);
+        }
+        if (!cluster.history()
+                .tally()
+                .judges(getClass(), cluster.history().mayHaveLostVotes() ? Excuse.COPIES_LOST : null)) {
+            return;
         }
         writes.forEach((name, ofItem) -> {
             List<@Nullable FullName> possible = possiblePositions(ofItem, beganNanos);

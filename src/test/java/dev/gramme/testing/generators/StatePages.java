@@ -63,6 +63,17 @@ public final class StatePages {
     /** A page of the keys in a range, as {@link ReplicaStore#list} returns it. */
     public static KeyPage list(
             SortedMap<Key, VersionSet> keys, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        return list(keys, range, maxKeys, Integer.MAX_VALUE, withStates, wallMillis);
+    }
+
+    /** @param maxExamined includes deleted keys, so a page may be empty although the range goes on */
+    public static KeyPage list(
+            SortedMap<Key, VersionSet> keys,
+            KeyRange range,
+            int maxKeys,
+            int maxExamined,
+            boolean withStates,
+            long wallMillis) {
         SortedMap<FullName, VersionSet> inOrder = new TreeMap<>(range.order());
         keys.forEach((key, state) -> {
             if (range.contains(key)) {
@@ -71,8 +82,9 @@ public final class StatePages {
         });
         List<KeyPage.ListedKey> listed = new ArrayList<>();
         FullName last = null;
+        int examined = 0;
         for (Map.Entry<FullName, VersionSet> entry : inOrder.entrySet()) {
-            if (listed.size() == maxKeys) {
+            if (listed.size() == maxKeys || examined++ == maxExamined) {
                 return new KeyPage(listed, last);
             }
             last = entry.getKey();

@@ -8,10 +8,12 @@ import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.ListedPage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Checks that no listing shows a key twice or out of order, and that the last ones, made when the cluster had
@@ -24,6 +26,7 @@ public final class ListingsAreComplete implements Checker {
         SortedMap<Integer, SortedSet<Key>> shown = new TreeMap<>();
         SortedSet<Key> shownAtLast = new TreeSet<>();
         for (ListedPage page : history.listedPages()) {
+            history.tally().judged(getClass());
             List<FullName> names =
                     page.page().entries().stream().map(ListOutcome.Entry::name).toList();
             if (!names.equals(names.stream().sorted(page.range().order()).toList())) {
@@ -41,9 +44,13 @@ public final class ListingsAreComplete implements Checker {
                 }
             });
         }
-        if (history.listedPages().stream().anyMatch(ListedPage::last)) {
-            finalStates.forEach(finalState -> check(finalState, shownAtLast, history, found));
-        }
+        Set<String> listedBuckets = history.listedPages().stream()
+                .filter(ListedPage::last)
+                .map(page -> page.range().bucket())
+                .collect(Collectors.toSet());
+        finalStates.stream()
+                .filter(finalState -> listedBuckets.contains(finalState.key().bucket()))
+                .forEach(finalState -> check(finalState, shownAtLast, history, found));
         return found;
     }
 

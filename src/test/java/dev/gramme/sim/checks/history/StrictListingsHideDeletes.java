@@ -36,7 +36,12 @@ public final class StrictListingsHideDeletes implements Checker {
     private static BitSet deletedVersions(Key key, ListedPage page, History history) {
         BitSet deleted = new BitSet();
         for (Write delete : history.writes()) {
-            if (delete.delete() && StrictReadsSeeWrites.mustSee(page.asReadOf(key), delete, history)) {
+            if (delete.delete()
+                    && StrictReadsSeeWrites.isDue(
+                            page.asReadOf(key),
+                            delete,
+                            history,
+                            excuse -> history.tally().judges(StrictListingsHideDeletes.class, excuse))) {
                 deleted.or(delete.seen().versions());
             }
         }

@@ -22,8 +22,12 @@ public final class StrictListingsSeeWrites implements Checker {
                 if (page.strict()
                         && !put.delete()
                         && page.covers(put.key())
+                        && StrictReadsSeeWrites.isDue(
+                                page.asReadOf(put.key()),
+                                put,
+                                history,
+                                excuse -> history.tally().judges(getClass(), excuse))
                         && !page.shows(put.key())
-                        && StrictReadsSeeWrites.mustSee(page.asReadOf(put.key()), put, history)
                         && !mayBeHidden(put, page, history)) {
                     found.add(page.describe() + " misses " + put.key() + " with the acknowledged " + put);
                 }

@@ -48,7 +48,7 @@ public final class StrictReadsSeeWrites implements Checker {
         return isDue(read, write, history, Objects::isNull);
     }
 
-    private static boolean isDue(Read read, Write write, History history, Predicate<@Nullable Excuse> binds) {
+    static boolean isDue(Read read, Write write, History history, Predicate<@Nullable Excuse> binds) {
         return read.strict()
                 && write.key().equals(read.key())
                 && write.attempts().stream()

@@ -1,0 +1,186 @@
+package dev.gramme.sim.queries;
+
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.Item;
+import dev.gramme.protocol.query.ItemPage;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.History;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks each page of a Query or Scan. Its items must match the request and lie strictly in order after its starting
+ * key, so none comes twice. It must keep its limit and filter, and skip no item before its last key.
+ *
+ * <p>A strong table must show each item as a get could. Indexes and always-writable tables are updated asynchronously,
+ * so they must show only the unchanged items that had reached all owners.
+ */
+public final class PagesShowEachItemOnce {
+    static final class Put {
+        /** Empty for a delete. */
+        private final Item item;
+
+        private final long sentNanos;
+        long acknowledgedNanos = Long.MAX_VALUE;
+
+        private Put(Item item, long sentNanos) {
+            this.item = item;
+            this.sentNanos = sentNanos;
+        }
+    }
+
+    private final SimCluster cluster;
+    private final SortedMap<Integer, List<Put>> puts = new TreeMap<>();
+    private final List<String> violations = new ArrayList<>();
+
+    PagesShowEachItemOnce(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    Put sent(int number, Item item) {
+        Put put = new Put(item, cluster.timeline().nowNanos());
+        puts.computeIfAbsent(number, first -> new ArrayList<>()).add(put);
+        return put;
+    }
+
+    Answer asked(Search search, @Nullable Item start, Reservation memory) {
+        return new Answer(search, start, memory);
+    }
+
+    List<String> violations() {
+        return violations;
+    }
+
+    private boolean isAtAllOwners(Key key) {
+        return cluster.rings().settled().owners(cluster.partitionOf(key)).stream()
+                .noneMatch(owner ->
+                        cluster.node(owner).disk().durable().state(key).values().isEmpty());
+    }
+
+    /** Collects the items that one page examines. */
+    final class Answer implements ItemPage.Receiver {
+        private final Search search;
+        private final @Nullable Item start;
+        private final Reservation memory;
+        private final long beganNanos = cluster.timeline().nowNanos();
+        private final boolean isLinearizable;
+        private final List<Put> replicated;
+        private final List<Item> examined = new ArrayList<>();
+
+        private Answer(Search search, @Nullable Item start, Reservation memory) {
+            this.search = search;
+            this.start = start;
+            this.memory = memory;
+            this.isLinearizable =
+                    !search.readsEntries() && !search.stored().table().isAlwaysWritable();
+            this.replicated = puts.values().stream()
+                    .map(List::getFirst)
+                    .filter(put -> !isLinearizable
+                            && search.selects(put.item)
+                            && isAtAllOwners(search.stored().keyOf(put.item))
+                            && isAtAllOwners(search.listedKeyOf(put.item)))
+                    .toList();
+        }
+
+        @Override
+        public boolean take(Item item, Item inIndex, boolean passesFilter) {
+            require(passesFilter == search.passesFilter(item), "misapplies its filter");
+            return memory.take(item.itemBytes()) && examined.add(inIndex);
+        }
+
+        void check(ItemPage page) {
+            Item last = page.lastEvaluatedKey();
+            Item previous = start;
+            for (Item item : examined) {
+                require(liesBetween(previous, item, last), "repeats or misplaces an item");
+                previous = item;
+            }
+            require(
+                    page.scanned() == examined.size()
+                            && page.count()
+                                    == examined.stream()
+                                            .filter(search::passesFilter)
+                                            .count(),
+                    "miscounts");
+            require(
+                    examined.size() == search.limit()
+                            ? last != null
+                            : examined.size() < search.limit() && (last == null || memory instanceof ScarceMemory),
+                    "does not end at its limit");
+            puts.forEach((number, ofItem) -> checkItem(number, ofItem, last));
+        }
+
+        private boolean liesBetween(@Nullable Item after, Item item, @Nullable Item last) {
+            return search.selects(item)
+                    && (after == null || search.order().compare(after, item) < 0)
+                    && (last == null || search.order().compare(item, last) <= 0);
+        }
+
+        private void checkItem(int number, List<Put> ofItem, @Nullable Item last) {
+            Put current = ofItem.reversed().stream()
+                    .filter(put -> isLinearizable ? put.acknowledgedNanos < beganNanos : replicated.contains(put))
+                    .findFirst()
+                    .orElse(null);
+            List<Item> possible = ofItem.stream()
+                    .filter(put -> current == null || put.acknowledgedNanos >= current.sentNanos)
+                    .map(put ->
+                            search.index() == null ? put.item : search.index().project(put.item))
+                    .toList();
+            List<Item> shown = examined.stream()
+                    .filter(item -> Search.numberIn(item, "nr") == number)
+                    .toList();
+            if (!shown.isEmpty()) {
+                if (judges(isLinearizable && cluster.history().mayHaveLostVotes() ? Excuse.COPIES_LOST : null)) {
+                    require(possible.containsAll(shown), "shows an outdated item " + number);
+                    require(shown.size() == 1 || search.readsEntries(), "repeats item " + number);
+                }
+            } else if (current != null
+                    && liesBetween(start, current.item, last)
+                    && staysInPlace(possible)
+                    && judges(excuseForSkipping(current, possible))) {
+                report("skips item " + number);
+            }
+        }
+
+        /** A page is no snapshot, so an item that moves in an index may pass it by. */
+        private boolean staysInPlace(List<Item> possible) {
+            return possible.size() == 1 || (isLinearizable && search.index() == null);
+        }
+
+        private @Nullable Excuse excuseForSkipping(Put current, List<Item> possible) {
+            if (possible.contains(Item.EMPTY)) {
+                return Excuse.UNDECIDED_DELETE;
+            }
+            if (cluster.history().mayHaveLostVotes()) {
+                return Excuse.COPIES_LOST;
+            }
+            if (search.stored().table().isAlwaysWritable() && !search.isConsistent()) {
+                return Excuse.SLOPPY_QUORUM;
+            }
+            return isLinearizable
+                    ? null
+                    : cluster.history()
+                            .excuseForLosing(cluster.scenario().replicas(), current.sentNanos, current.sentNanos);
+        }
+
+        private boolean judges(@Nullable Excuse excuse) {
+            return cluster.history().tally().judges(PagesShowEachItemOnce.class, excuse);
+        }
+
+        private void require(boolean holds, String otherwise) {
+            if (!holds) {
+                report(otherwise);
+            }
+        }
+
+        private void report(String finding) {
+            violations.add(search + " from " + History.seconds(beganNanos) + " " + finding + ": it has the items "
+                    + examined.stream().map(item -> Search.numberIn(item, "nr")).toList() + " after " + start);
+        }
+    }
+}
