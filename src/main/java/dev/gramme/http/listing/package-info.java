@@ -1,4 +1,4 @@
-/** What the front ends share for listings. The paging of keys is in {@code protocol.paging}. */
+/** Carries out listings for all front ends. The paging of keys is in {@code protocol.paging}. */
 @NullMarked
 package dev.gramme.http.listing;
 

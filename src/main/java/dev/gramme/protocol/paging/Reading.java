@@ -12,7 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Describes the gets and listings that lead to a result, without sending them. Whoever carries it out calls its
+ * Describes the gets and listings that lead to a result, without sending them. The code that runs it calls its
  * functions as the outcomes arrive, and it fails if one of them throws.
  */
 public sealed interface Reading<T> {

@@ -4,7 +4,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import java.util.List;
 
-/** What this node has written so recently that the indexes may lack it. */
+/** The items that this node has written so recently that the indexes may lack them. */
 public interface RecentlyIndexed {
     /** Returns the entries within a range of an index. */
     List<Key> in(KeyRange range, int partitions);

@@ -42,8 +42,10 @@ public final class QueriedTable {
     private static final String NAME = "queried";
     private static final int MAX_REFUSALS = 3;
     private static final String DEFINITION = """
-            {"Table":{"TableName":"queried","KeySchema":[{"AttributeName":"id"},{"AttributeName":"nr","KeyType":"RANGE"}],
-             "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"},{"AttributeName":"nr","AttributeType":"N"},
+            {"Table":{"TableName":"queried",
+             "KeySchema":[{"AttributeName":"id"},{"AttributeName":"nr","KeyType":"RANGE"}],
+             "AttributeDefinitions":[
+              {"AttributeName":"id","AttributeType":"S"},{"AttributeName":"nr","AttributeType":"N"},
               {"AttributeName":"shelf","AttributeType":"S"},{"AttributeName":"price","AttributeType":"N"}],
              "LocalSecondaryIndexes":[{"IndexName":"byPrice","Projection":{"ProjectionType":"ALL"},
               "KeySchema":[{"AttributeName":"id"},{"AttributeName":"price","KeyType":"RANGE"}]}],
