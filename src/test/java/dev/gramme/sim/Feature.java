@@ -24,6 +24,10 @@ public enum Feature {
     LISTINGS,
     /** DynamoDB's Query and Scan. */
     QUERIES,
+    /** Tables are used by name, deleted and created again, and a member hears of that late. */
+    RECREATED_TABLES,
+    /** A bucket is emptied and becomes strong, and a member hears of that late. */
+    EMPTIED_BUCKET,
     RECORDS,
     INDEXES,
     /** One bucket has a change stream. */

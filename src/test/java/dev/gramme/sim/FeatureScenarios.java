@@ -155,6 +155,12 @@ final class FeatureScenarios {
                     .with(Workload.LISTED),
             of("records beside crashes", Fault.CRASH, Fault.STALL_AND_CRASH, Fault.DROP, Fault.REORDER)
                     .with(Workload.RECORDS),
+            of("tables are created again", Fault.ISOLATE_ONE, Fault.PAUSE, Fault.STALLED_CONNECTIONS)
+                    .with(Workload.TABLES)
+                    .with(Feature.RECREATED_TABLES),
+            of("an emptied bucket becomes strong", Fault.CRASH, Fault.REORDER)
+                    .with(Workload.IDLE_KEYS)
+                    .with(Feature.EMPTIED_BUCKET),
             of("items expire", Fault.DUPLICATE, Fault.REORDER).with(Workload.TABLES),
             of("items expire during crashes", Fault.CRASH, Fault.CRASH_ALL, Fault.PAUSE, Fault.DELAY)
                     .with(Workload.TABLES),

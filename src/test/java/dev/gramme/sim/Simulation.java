@@ -6,8 +6,10 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.sim.changes.EmptiedBucket;
 import dev.gramme.sim.changes.MissedBuckets;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
+import dev.gramme.sim.changes.OnlyStrayWritesAreSaved;
 import dev.gramme.sim.changes.StreamedBucket;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
@@ -54,7 +56,9 @@ import dev.gramme.sim.history.Write;
 import dev.gramme.sim.queries.PagesShowEachItemOnce;
 import dev.gramme.sim.queries.QueriedTable;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
+import dev.gramme.sim.tables.NamesReachLiveTables;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
+import dev.gramme.sim.tables.RecreatedTables;
 import dev.gramme.sim.tables.SessionTables;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,7 +196,8 @@ public final class Simulation {
         indexed.forEach(IndexedBucket::begin);
         LocalIndexesAreConsistent localIndexes = new LocalIndexesAreConsistent(cluster);
         localIndexes.begin(indexed);
-        List<SessionTables> tables = SessionTables.of(cluster);
+        NamesReachLiveTables tableNames = new NamesReachLiveTables(cluster);
+        List<SessionTables> tables = SessionTables.of(cluster, tableNames);
         tables.forEach(SessionTables::begin);
         List<CatalogueClient> catalogueClients = CatalogueClient.of(cluster);
         catalogueClients.forEach(CatalogueClient::begin);
@@ -202,6 +207,9 @@ public final class Simulation {
         faultInjector.disturbMessages();
         cluster.statefulSet().ifPresent(SimStatefulSet::runInterruptions);
         Optional<MissedBucketsKeepPromises> missedBuckets = MissedBuckets.run(cluster);
+        Optional<OnlyStrayWritesAreSaved> strayWrites = EmptiedBucket.begin(cluster);
+        RecreatedTables recreatedTables = new RecreatedTables(cluster, tableNames);
+        recreatedTables.begin();
         faultInjector.begin();
         advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
         faultInjector.heal();
@@ -220,6 +228,7 @@ public final class Simulation {
         itemClients.forEach(ItemClient::finish);
         bank.finish();
         tables.forEach(SessionTables::finish);
+        recreatedTables.finish();
         indexed.forEach(IndexedBucket::finish);
         localIndexes.finish();
         catalogueClients.forEach(CatalogueClient::finish);
@@ -232,6 +241,8 @@ public final class Simulation {
         }
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
         streamed.forEach(bucket -> report(StreamsShowEveryChange.class, bucket.check()));
+        strayWrites.ifPresent(checker -> report(OnlyStrayWritesAreSaved.class, checker.check()));
+        report(NamesReachLiveTables.class, tableNames.findings());
         missedBuckets.ifPresent(checker -> report(MissedBucketsKeepPromises.class, checker.check()));
         report(NoLockIsLeft.class, NoLockIsLeft.await(cluster));
         report(TransactionsAreSerializable.class, bank.auditAndCheck());

@@ -149,7 +149,8 @@ public final class Swarm {
     private static int formatOf(Workload workload) {
         return switch (workload) {
             case SHORT_LIVED_VALUES, IDLE_KEYS, WITHOUT_CONTEXTS, LISTED -> Formats.LISTINGS;
-            case LISTS, CATALOGUE, TABLES, CHANGED_KEYS, HISTORY, INDEXED_ARRAYS -> Formats.CHANGES;
+            case CATALOGUE -> Formats.CATALOGUES;
+            case LISTS, TABLES, CHANGED_KEYS, HISTORY, INDEXED_ARRAYS -> Formats.CHANGES;
             default -> Formats.FIRST;
         };
     }
@@ -160,6 +161,7 @@ public final class Swarm {
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;
+            case EMPTIED_BUCKET -> Formats.STRAY_WRITES;
             case INDEXES -> Formats.PROJECTIONS;
             default -> Formats.TRANSACTIONS;
         };

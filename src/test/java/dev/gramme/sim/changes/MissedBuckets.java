@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class MissedBuckets {
 
     private static final int KEYS = 18;
+    /** Lost messages can make a second member seem absent. */
+    private static final int MAX_TRIES = 10;
+
     private static final RequestOptions BRIEF = RequestOptions.DEFAULT.withTimeoutMillis(1_000);
 
     private final SimCluster cluster;
@@ -88,7 +91,7 @@ public final class MissedBuckets {
 
     private void cutOffOne() {
         NetworkSplit split = cutOff(1);
-        if (!tryToSetBuckets()) {
+        if (IntStream.range(0, MAX_TRIES).noneMatch(attempt -> tryToSetBuckets())) {
             checker.add("the buckets can't be set while one member is cut off");
         }
         pass(ChangeStream.LEASE_MILLIS);

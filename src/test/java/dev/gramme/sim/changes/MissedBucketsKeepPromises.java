@@ -15,6 +15,8 @@ import dev.gramme.protocol.replica.StrayWrites;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the buckets of {@link MissedBuckets}:
@@ -34,7 +37,10 @@ import java.util.TreeSet;
  */
 public final class MissedBucketsKeepPromises {
 
+    private static final int MAX_FAILED_READS = 20;
+
     private final SimCluster cluster;
+    private final long beganNanos;
     private final List<String> findings = new ArrayList<>();
     private final SortedMap<Dot, Key> writtenAlone = new TreeMap<>();
     private final SortedMap<Key, Dot> agreed = new TreeMap<>();
@@ -44,6 +50,7 @@ public final class MissedBucketsKeepPromises {
 
     MissedBucketsKeepPromises(SimCluster cluster) {
         this.cluster = cluster;
+        this.beganNanos = cluster.timeline().nowNanos();
     }
 
     void add(String finding) {
@@ -64,6 +71,7 @@ public final class MissedBucketsKeepPromises {
     }
 
     void answeredUninformed(Object outcome) {
+        cluster.history().tally().judged(getClass());
         if (outcome instanceof PutOutcome.Written || outcome instanceof GetOutcome.Read) {
             add("a member that does not know the strong bucket answered " + outcome);
         }
@@ -71,9 +79,7 @@ public final class MissedBucketsKeepPromises {
 
     /** Call it when the cluster has converged. */
     public List<String> check() {
-        if (writtenAlone.isEmpty() || agreed.isEmpty()) {
-            add("one side of the network partition acknowledged no write");
-        }
+
         if (!findings.isEmpty()) {
             return findings;
         }
@@ -85,23 +91,30 @@ public final class MissedBucketsKeepPromises {
                 followed.put(event.key(), dots);
             }
         }
+        History history = cluster.history();
+        Excuse ofOneCopy = history.excuseForMissing(1, beganNanos, Long.MAX_VALUE, Long.MAX_VALUE);
+        Excuse ofVotes = history.mayHaveLostVotes() ? Excuse.COPIES_LOST : null;
         writtenAlone.forEach((dot, key) -> {
             Key copy = StrayWrites.keyOfCopy(key, dot, cluster.rings().settled());
-            if (!published.contains(dot) && storedDots(copy).isEmpty()) {
+            if (isBroken(published.contains(dot) || !storedDots(copy).isEmpty(), ofOneCopy)) {
                 add("the write " + dot + " to " + key + " is neither in the stream nor saved");
             }
         });
         followed.forEach((key, dots) -> {
-            if (!storedDots(key).equals(dots)) {
+            if (isBroken(storedDots(key).equals(dots), Bucket.isStrong(key) ? ofVotes : ofOneCopy)) {
                 add(key + " has " + storedDots(key) + ", but a reader of its stream has " + dots);
             }
         });
         agreed.forEach((key, dot) -> {
-            if (!storedDots(key).equals(List.of(dot))) {
+            if (isBroken(storedDots(key).equals(List.of(dot)), ofVotes)) {
                 add(key + " has " + storedDots(key) + " in place of the agreed " + dot);
             }
         });
         return findings;
+    }
+
+    private boolean isBroken(boolean holds, @Nullable Excuse excuse) {
+        return cluster.history().tally().judges(getClass(), holds ? null : excuse) && !holds;
     }
 
     private List<Dot> storedDots(Key key) {
@@ -113,13 +126,19 @@ public final class MissedBucketsKeepPromises {
     }
 
     private List<ChangesOutcome.Event> eventsOf(String bucket) {
-        ChangeStream stream = Objects.requireNonNull(cluster.nodes().getFirst().buckets().get(bucket).stream());
+        ChangeStream stream = Objects.requireNonNull(
+                cluster.node(cluster.serving().getFirst().node()).buckets().get(bucket).stream());
         Position position = Position.first(new Shard(bucket, stream.id(), 0));
         List<ChangesOutcome.Event> events = new ArrayList<>();
-        while (read(position) instanceof ChangesOutcome.Found found
-                && !found.next().equals(position)) {
-            events.addAll(found.events());
-            position = found.next();
+        for (int failures = 0; failures < MAX_FAILED_READS; ) {
+            if (!(read(position) instanceof ChangesOutcome.Found found)) {
+                failures++;
+            } else if (found.next().equals(position)) {
+                break;
+            } else {
+                events.addAll(found.events());
+                position = found.next();
+            }
         }
         return events;
     }

@@ -7,10 +7,13 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * each other only a small part of the catalogue for each change.
  */
 public final class CatalogueKeepsChanges {
-    private record Setting(BucketProperties asked, BucketProperty<?> named, long time) {}
+    private record Setting(BucketProperties asked, BucketProperty<?> named, long time, long atNanos) {}
 
     private final List<Setting> settings = new ArrayList<>();
     private final List<TableAgreement.Agreed> tableChanges = new ArrayList<>();
@@ -44,8 +47,8 @@ public final class CatalogueKeepsChanges {
         sentBuckets += table.buckets().size();
     }
 
-    public void set(BucketProperties asked, BucketProperty<?> named, long time) {
-        settings.add(new Setting(asked, named, time));
+    public void set(BucketProperties asked, BucketProperty<?> named, long time, long atNanos) {
+        settings.add(new Setting(asked, named, time, atNanos));
     }
 
     public void mayDelete(BucketProperties table) {
@@ -57,32 +60,44 @@ public final class CatalogueKeepsChanges {
     }
 
     /** @param catalogues of all nodes, after the faults */
-    public List<String> findings(List<Catalogue> catalogues) {
+    public List<String> findings(List<Catalogue> catalogues, History history) {
         List<String> findings = new ArrayList<>();
         Catalogue all = catalogues.getFirst();
         if (!catalogues.stream().allMatch(all::equals)) {
             findings.add("the nodes have different catalogues");
         }
-        if (settings.isEmpty() || tableChanges.isEmpty()) {
-            findings.add("no property was set, or no table was changed");
-        }
+
         if (sentBuckets > messages * bucketsBefore / 10) {
             findings.add(messages + " messages have carried " + sentBuckets + " buckets");
         }
-        settings.forEach(setting -> check(setting, all, findings));
-        tableChanges.forEach(change -> check(change, all, findings));
+        for (Setting setting : settings) {
+            // A property is acknowledged by the one node that was asked.
+            Excuse excuse = history.excuseForMissing(1, setting.atNanos(), setting.atNanos(), Long.MAX_VALUE);
+            judge(violation(setting, all), excuse, history).ifPresent(findings::add);
+        }
+        for (TableAgreement.Agreed change : tableChanges) {
+            judge(violation(change, all), history.mayHaveLostVotes() ? Excuse.COPIES_LOST : null, history)
+                    .ifPresent(findings::add);
+        }
         return findings;
     }
 
-    private void check(Setting setting, Catalogue all, List<String> findings) {
+    private Optional<String> judge(Optional<String> violation, @Nullable Excuse excuse, History history) {
+        return history.tally().judges(getClass(), violation.isEmpty() ? null : excuse) ? violation : Optional.empty();
+    }
+
+    private Optional<String> violation(Setting setting, Catalogue all) {
         String bucket = setting.asked().bucket();
-        Object found = valueOf(setting.named(), Objects.requireNonNull(all.get(bucket)));
+        Object found = valueOf(
+                setting.named(),
+                all.getOrDefault(bucket, BucketProperties.builder(bucket).build()));
         if (settings.stream()
                 .filter(other -> other.asked().bucket().equals(bucket) && other.named() == setting.named())
                 .noneMatch(other -> other.time() >= setting.time()
                         && valueOf(other.named(), other.asked()).equals(found))) {
-            findings.add(setting + " is undone: the bucket has " + found);
+            return Optional.of(setting + " is undone: the bucket has " + found);
         }
+        return Optional.empty();
     }
 
     private static Object valueOf(BucketProperty<?> property, BucketProperties bucket) {
@@ -91,18 +106,19 @@ public final class CatalogueKeepsChanges {
                 : property.of(bucket);
     }
 
-    private void check(TableAgreement.Agreed change, Catalogue all, List<String> findings) {
+    private Optional<String> violation(TableAgreement.Agreed change, Catalogue all) {
         BucketProperties after = Objects.requireNonNull(change.after());
         List<BucketProperties> inUse = TableBuckets.inUse(TableBuckets.prefixOf(after.bucket()), all);
         String shown = inUse.isEmpty() ? "" : textOf(inUse.getLast());
         if (after.isRetired()) {
             if (inUse.stream().anyMatch(table -> table.bucket().equals(after.bucket()))) {
-                findings.add("the deleted table " + textOf(change.before()) + " is there: " + inUse);
+                return Optional.of("the deleted table " + textOf(change.before()) + " is there: " + inUse);
             }
         } else if (!shown.startsWith(textOf(after))
                 && mayBeDeleted.stream().noneMatch(text -> text.startsWith(textOf(after)))) {
-            findings.add("nobody has deleted the table " + textOf(after) + ", but clients see '" + shown + "'");
+            return Optional.of("nobody has deleted the table " + textOf(after) + ", but clients see '" + shown + "'");
         }
+        return Optional.empty();
     }
 
     private static String textOf(@Nullable BucketProperties table) {

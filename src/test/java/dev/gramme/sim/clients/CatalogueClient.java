@@ -105,7 +105,11 @@ public final class CatalogueClient {
                 .with(named.equals(BucketProperty.INDEXES) ? Indexes.of(indexes) : known.indexes());
         process.changeBuckets(request -> new ControlEvent.SetBucket(request, asked, Set.of(named)), answer -> {
             if (answer.error().isEmpty()) {
-                checker.set(asked, named, answer.properties().timeOf(named));
+                checker.set(
+                        asked,
+                        named,
+                        answer.properties().timeOf(named),
+                        cluster.timeline().nowNanos());
             }
         });
     }
@@ -155,7 +159,7 @@ public final class CatalogueClient {
         TABLES.forEach(table -> agree(random.pick(cluster.serving()), table, "", present -> null, outcome -> {}));
         cluster.timeline().runUntil(cluster.timeline().nowNanos() + 2 * Timeline.SECOND);
         return checker.findings(
-                cluster.serving().stream().map(this::catalogueOf).toList());
+                cluster.serving().stream().map(this::catalogueOf).toList(), cluster.history());
     }
 
     private Catalogue catalogueOf(NodeProcess process) {

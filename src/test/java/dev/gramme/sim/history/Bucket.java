@@ -31,6 +31,9 @@ public final class Bucket {
     /** Gets a stream of keys while a member is cut off. */
     public static final String LATE_PLAIN = STREAMED + "late-plain";
 
+    /** Is emptied and becomes strong while a member misses both. */
+    public static final String EMPTIED = STREAMED + "emptied";
+
     private Bucket() {}
 
     /** A bucket with indexes for each conflict policy. Their values have no history: only the indexes are checked. */
@@ -56,6 +59,7 @@ public final class Bucket {
         return key.bucket().equals(STRONG)
                 || key.bucket().equals(LATE_STRONG)
                 || key.bucket().equals(LATE_HISTORY)
+                || key.bucket().equals(EMPTIED)
                 || key.bucket().equals(Catalogue.AGREEMENTS)
                 || (key.bucket().startsWith(TableBuckets.PREFIX) && key.bucket().endsWith("s"))
                 || key.bucket().equals(ChangeStream.PAGES)

@@ -9,6 +9,7 @@ import dev.gramme.model.table.Item;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Excuse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -22,24 +23,31 @@ public final class OnlyDueItemsVanish {
 
     private final SimCluster cluster;
     private final Collection<TableLife> tables;
+    private final List<String> lost = new ArrayList<>();
+    /** The latest time that any node has used. Whether it was right to is for {@code TimeFollowsMajority}. */
+    private long latestSeconds;
 
     OnlyDueItemsVanish(SimCluster cluster, Collection<TableLife> tables) {
         this.cluster = cluster;
         this.tables = tables;
     }
 
-    /** Clocks may differ in these scenarios, but never go back. */
-    LongSummaryStatistics clockSeconds() {
-        return cluster.nodes().stream()
+    /** Returns the nodes' times in seconds. Call it before each removal, because a clock may go back afterwards. */
+    LongSummaryStatistics readClocks() {
+        LongSummaryStatistics seconds = cluster.nodes().stream()
                 .mapToLong(node -> node.now().wallMillis() / 1_000)
                 .summaryStatistics();
+        latestSeconds = Math.max(latestSeconds, seconds.getMax());
+        return seconds;
     }
 
     /** @param dueSeconds items that expired before this time must be gone */
     List<String> leftOver(long dueSeconds) {
         List<String> findings = new ArrayList<>();
         for (TableLife life : tables) {
-            BucketProperties bucket = bucketOf(life);
+            if (!(bucketOf(life) instanceof BucketProperties bucket)) {
+                continue;
+            }
             if (bucket.isRetired() && !TableDefinition.DELETED.equals(bucket.table())) {
                 findings.add("the deleted table " + life.bucket + " is not emptied");
             }
@@ -47,7 +55,9 @@ public final class OnlyDueItemsVanish {
                 boolean isExpired = life.disabling == TableLife.Progress.NONE
                         && session.renewal == TableLife.Progress.NONE
                         && session.endsSeconds < dueSeconds;
-                if ((bucket.isRetired() ? session.wasSettled : isExpired) && read(life, session) != null) {
+                if ((bucket.isRetired() ? session.wasSettled : isExpired)
+                        && read(life, session) != null
+                        && !mayHaveReturned()) {
                     findings.add(session.key + " outlives its " + (bucket.isRetired() ? "table" : "time to live"));
                 }
             }
@@ -55,45 +65,69 @@ public final class OnlyDueItemsVanish {
         return findings;
     }
 
+    /** A delete that is lost with most of its copies lets an item return. */
+    private boolean mayHaveReturned() {
+        return !judges(cluster.history().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
+    }
+
+    /** The items of a table must stay until it is deleted. */
+    void beforeDeletion(TableLife life) {
+        life.sessions.stream()
+                .filter(session -> !session.put.isTableDeleted())
+                .forEach(session -> checkKept(session, session.put.isItemStored()));
+    }
+
     List<String> lost() {
-        List<String> findings = new ArrayList<>();
         for (TableLife life : tables) {
-            if (life.mayBeDeleted && bucketOf(life).isRetired()) {
+            BucketProperties bucket = bucketOf(life);
+            if (bucket != null && life.mayBeDeleted && bucket.isRetired()) {
                 continue;
             }
             for (TableLife.Session session : life.sessions) {
-                Item item = read(life, session);
-                String reason = reasonToStay(session);
-                if (item == null && reason != null) {
-                    findings.add(session.key + " is gone, although " + reason);
-                } else if (item != null && item.get(TableLife.CONTENT) == null) {
-                    findings.add("only a part of " + session.key + " is left: " + item);
+                Item item = bucket == null ? null : read(life, session);
+                checkKept(session, item != null);
+                if (item != null && item.get(TableLife.CONTENT) == null && judges(session.put.excuseForLoss())) {
+                    lost.add("only a part of " + session.key + " is left: " + item);
                 }
             }
         }
-        return findings;
+        return lost;
+    }
+
+    private void checkKept(TableLife.Session session, boolean isThere) {
+        if (reasonToStay(session) instanceof String reason
+                && judges(isThere ? null : session.lastWrite.excuseForLoss())
+                && !isThere) {
+            lost.add(session.key + " is gone, although " + reason);
+        }
+    }
+
+    private boolean judges(@Nullable Excuse excuse) {
+        return cluster.history().tally().judges(getClass(), excuse);
     }
 
     private @Nullable String reasonToStay(TableLife.Session session) {
-        if (session.renewal == TableLife.Progress.DONE) {
+        if (session.renewal == TableLife.Progress.DONE
+                && session.endsSeconds + TableLife.RENEWAL_SECONDS >= latestSeconds) {
             return "it was renewed";
         }
         if (session.isAfterDisabling) {
             return "expiry was disabled before it was written";
         }
-        return session.endsSeconds >= clockSeconds().getMax() ? "no clock has passed its time" : null;
+        return session.endsSeconds >= latestSeconds ? "no clock has passed its time" : null;
     }
 
-    private BucketProperties bucketOf(TableLife life) {
+    /** Returns null if all nodes that knew the table have lost their disks. */
+    private @Nullable BucketProperties bucketOf(TableLife life) {
         return cluster.nodes().stream()
                 .flatMap(node -> Stream.ofNullable(node.buckets().get(life.bucket)))
                 .reduce(BucketProperties::merge)
-                .orElseThrow();
+                .orElse(null);
     }
 
     private @Nullable Item read(TableLife life, TableLife.Session session) {
         RequestOptions allOwners =
-                RequestOptions.STRICT.withR(cluster.scenario().replicas()).withTimeoutMillis(1_000);
+                RequestOptions.STRICT.withR(RequestOptions.ALL_OWNERS).withTimeoutMillis(1_000);
         for (int attempt = 0; attempt < MAX_READS; attempt++) {
             List<GetOutcome> answers = new ArrayList<>();
             List<NodeProcess> serving = cluster.serving();

@@ -3,13 +3,13 @@ package dev.gramme.sim.tables;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
-import dev.gramme.model.item.ItemCall;
 import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.item.ItemWrites;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.table.UsedTables;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
@@ -18,7 +18,6 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Workload;
-import dev.gramme.sim.clients.ItemClient;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Write;
@@ -40,7 +39,7 @@ public final class SessionTables {
             {"Table":{"TableName":"%s","KeySchema":[{"AttributeName":"id"}],
               "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"}]},
              "Tags":{"gramme:always-writable":"%s"}}""";
-    private static final int DAY_SECONDS = 86_400;
+
     private static final int MAX_CHECKS = 30;
 
     private final SimCluster cluster;
@@ -54,18 +53,20 @@ public final class SessionTables {
 
     private final OnlyDueItemsVanish checker;
 
+    private final NamesReachLiveTables names;
     private int requests;
     private boolean isFinished;
 
-    private SessionTables(SimCluster cluster) {
+    private SessionTables(SimCluster cluster, NamesReachLiveTables names) {
+        this.names = names;
         this.cluster = cluster;
         this.timeline = cluster.timeline();
         this.random = cluster.random().fork("session tables");
         this.checker = new OnlyDueItemsVanish(cluster, tables.values());
     }
 
-    public static List<SessionTables> of(SimCluster cluster) {
-        return cluster.workload().equals(Workload.TABLES) ? List.of(new SessionTables(cluster)) : List.of();
+    public static List<SessionTables> of(SimCluster cluster, NamesReachLiveTables names) {
+        return cluster.workload().equals(Workload.TABLES) ? List.of(new SessionTables(cluster, names)) : List.of();
     }
 
     public void begin() {
@@ -80,7 +81,7 @@ public final class SessionTables {
 
     /** Waits for the upkeep, ends it, and returns what it should have removed. */
     public List<String> awaitUpkeep() {
-        long dueSeconds = checker.clockSeconds().getMin();
+        long dueSeconds = checker.readClocks().getMin();
         List<String> leftOver;
         int checks = 0;
         do {
@@ -125,8 +126,7 @@ public final class SessionTables {
     /** Returns the table that this node takes for the present one. */
     private @Nullable TableLife find(NodeProcess process, String name) {
         Catalogue known = Catalogue.of(cluster.node(process.node()).buckets());
-        List<BucketProperties> found = TableBuckets.inUse(TableBuckets.prefix(name), known);
-        return found.isEmpty() ? null : lifeOf(found.getLast());
+        return new UsedTables().find(name, known, this::lifeOf);
     }
 
     private TableLife lifeOf(BucketProperties bucket) {
@@ -140,8 +140,7 @@ public final class SessionTables {
         boolean isAlwaysWritable = name.startsWith("writable");
         boolean isCreation = find(process, name) == null;
         boolean isDeletion = random.chance(0.5);
-        ObjectNode definition =
-                (ObjectNode) StoredItems.parse(Bytes.utf8(DEFINITION.formatted(name, isAlwaysWritable)));
+        ObjectNode definition = definitionOf(name);
         TableAgreement.Change change = present -> {
             if (isCreation != (present == null)) {
                 return null;
@@ -162,21 +161,28 @@ public final class SessionTables {
             return properties(present.bucket(), definition);
         };
         new TablesOfProcess(cluster, process).change(name, "change" + ++requests, change, outcome -> {
-            if (!isCreation
-                    && !isDeletion
-                    && outcome instanceof TableAgreement.Agreed agreed
-                    && agreed.after() != null) {
-                lifeOf(agreed.after()).disabling = TableLife.Progress.DONE;
+            if (!isCreation && outcome instanceof TableAgreement.Agreed agreed && agreed.after() != null) {
+                if (isDeletion) {
+                    process.compareWithAll(
+                            compared -> names.deleted(agreed.after().bucket()));
+                } else {
+                    lifeOf(agreed.after()).disabling = TableLife.Progress.DONE;
+                }
             }
         });
     }
 
+    static ObjectNode definitionOf(String name) {
+        return (ObjectNode) StoredItems.parse(Bytes.utf8(DEFINITION.formatted(name, name.startsWith("writable"))));
+    }
+
     private BucketProperties properties(String bucket, ObjectNode definition) {
         return TableBuckets.properties(
-                bucket, Table.of(definition), true, cluster.scenario().replicas());
+                bucket, Table.of(definition), true, cluster.rings().settled().replicas());
     }
 
     private void deletionBegins(TableLife life) {
+        checker.beforeDeletion(life);
         if (life.mayBeDeleted) {
             return;
         }
@@ -197,10 +203,12 @@ public final class SessionTables {
         long nowSeconds = cluster.node(process.node()).now().wallMillis() / 1_000;
         long endsSeconds = nowSeconds + (random.chance(0.15) ? random.between(20, 200) : random.between(-2, 1));
         TableLife.Session session = new TableLife.Session(
-                Key.of(life.bucket, "session" + ++requests), endsSeconds, life.disabling == TableLife.Progress.DONE);
+                ItemRequest.at(cluster, process, life.table.name(), "session" + ++requests),
+                endsSeconds,
+                life.disabling == TableLife.Progress.DONE);
         Map<String, Value> item =
                 new TreeMap<>(Map.of(TableLife.CONTENT, new Value.Text("tea"), TableLife.EXPIRY, seconds(endsSeconds)));
-        write(process, session, ItemWrites.of(life.table, "PUT", "", ItemWrite.Returned.NONE, item), () -> {
+        write(session.put, ItemWrites.of(life.table, "PUT", "", ItemWrite.Returned.NONE, item), () -> {
             life.sessions.add(session);
             if (random.chance(0.3)) {
                 timeline.after(random.exponential(Timeline.SECOND), () -> renew(life, session));
@@ -209,6 +217,7 @@ public final class SessionTables {
     }
 
     private void raceRemoval(Key key) {
+        checker.readClocks();
         TableLife life = tables.get(key.bucket());
         if (life != null && random.chance(0.5)) {
             life.sessions.stream()
@@ -230,17 +239,27 @@ public final class SessionTables {
                 random.chance(0.5) ? "SET ends = :later" : "REMOVE ends",
                 "attribute_exists(cart)",
                 ItemWrite.Returned.NONE,
-                Map.of("later", seconds(session.endsSeconds + DAY_SECONDS)));
+                Map.of("later", seconds(session.endsSeconds + TableLife.RENEWAL_SECONDS)));
         session.renewal = TableLife.Progress.SENT;
-        write(random.pick(informed), session, update, () -> session.renewal = TableLife.Progress.DONE);
+        ItemRequest request = ItemRequest.at(
+                cluster,
+                random.pick(informed),
+                life.table.name(),
+                session.key.name().text());
+        write(request, update, () -> {
+            session.renewal = TableLife.Progress.DONE;
+            session.lastWrite = request;
+        });
     }
 
     private static Value seconds(long since1970) {
         return new Value.Decimal(BigDecimal.valueOf(since1970));
     }
 
-    private void write(NodeProcess process, TableLife.Session session, ItemWrite write, Runnable ifAcknowledged) {
-        ItemClient.writeOnce(
-                process, new ItemCall(session.key, write, Bytes.utf8("write" + ++requests), false), ifAcknowledged);
+    private void write(ItemRequest request, ItemWrite write, Runnable ifAcknowledged) {
+        request.write(write, "write" + ++requests, () -> {
+            names.answered(request, true);
+            ifAcknowledged.run();
+        });
     }
 }

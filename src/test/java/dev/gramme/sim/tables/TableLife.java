@@ -9,6 +9,7 @@ import java.util.List;
 final class TableLife {
     static final String EXPIRY = "ends";
     static final String CONTENT = "cart";
+    static final int RENEWAL_SECONDS = 86_400;
 
     /** How far a change has got. One that was only sent may take effect at any time. */
     enum Progress {
@@ -19,6 +20,7 @@ final class TableLife {
 
     /** An item whose put was acknowledged. No other item ever has its key. */
     static final class Session {
+        final ItemRequest put;
         final Key key;
         final long endsSeconds;
         final boolean isAfterDisabling;
@@ -29,8 +31,13 @@ final class TableLife {
         /** Whether all its owners had it when the table's deletion began, and no write of it was in flight. */
         boolean wasSettled;
 
-        Session(Key key, long endsSeconds, boolean isAfterDisabling) {
-            this.key = key;
+        /** The put, or else its acknowledged renewal. */
+        ItemRequest lastWrite;
+
+        Session(ItemRequest put, long endsSeconds, boolean isAfterDisabling) {
+            this.put = put;
+            this.lastWrite = put;
+            this.key = put.key;
             this.endsSeconds = endsSeconds;
             this.isAfterDisabling = isAfterDisabling;
         }

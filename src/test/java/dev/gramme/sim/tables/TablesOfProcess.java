@@ -39,6 +39,16 @@ public class TablesOfProcess implements TableAgreement.Node, LocalClient {
         new TableAgreement(this, new InternalClient(client), TableBuckets.prefix(table), id, change, done).begin();
     }
 
+    /** Like the front end, this acknowledges a change only once the members that answer have heard of it. */
+    void changeAndAnnounce(
+            String table, String id, TableAgreement.Change change, Consumer<TableAgreement.Agreed> ifAcknowledged) {
+        change(table, id, change, outcome -> {
+            if (outcome instanceof TableAgreement.Agreed agreed) {
+                process.compareWithAll(compared -> ifAcknowledged.accept(agreed));
+            }
+        });
+    }
+
     @Override
     public Catalogue catalogue() {
         return Catalogue.of(node.buckets());

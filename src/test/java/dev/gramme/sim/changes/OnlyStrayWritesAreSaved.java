@@ -1,0 +1,70 @@
+package dev.gramme.sim.changes;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.history.Excuse;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * No value that a majority had deleted before its bucket became strong reaches the lost-and-found bucket. Each
+ * acknowledged stray write does, unless its key still has it.
+ */
+public final class OnlyStrayWritesAreSaved {
+    /** A value, with the times of the request that has written or deleted it. */
+    private record Acknowledged(Key key, Dot value, long beganNanos, long answeredNanos) {}
+
+    private final SimCluster cluster;
+    private final List<Acknowledged> deletes = new ArrayList<>();
+    private final List<Acknowledged> strays = new ArrayList<>();
+
+    OnlyStrayWritesAreSaved(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void deleted(Key key, Dot value, long beganNanos) {
+        deletes.add(new Acknowledged(key, value, beganNanos, cluster.timeline().nowNanos()));
+    }
+
+    void writtenAlone(Key key, Dot value, long beganNanos) {
+        strays.add(new Acknowledged(key, value, beganNanos, cluster.timeline().nowNanos()));
+    }
+
+    /** Call it when the cluster has converged. */
+    public List<String> check() {
+        List<String> findings = new ArrayList<>();
+        for (Acknowledged delete : deletes) {
+            Excuse excuse = cluster.history().hadOlderMembers(delete.beganNanos)
+                    ? Excuse.OLDER_MEMBER
+                    : excuseForLoss(delete, cluster.bucketQuorum());
+            if (isBroken(!isSaved(delete), excuse)) {
+                findings.add("a deleted value is in " + StrayWrites.BUCKET + ": " + delete);
+            }
+        }
+        for (Acknowledged stray : strays) {
+            boolean isKept = cluster.mergedState(stray.key).values().stream()
+                    .anyMatch(value -> value.dot().equals(stray.value));
+            if (isBroken(isKept || isSaved(stray), excuseForLoss(stray, 1))) {
+                findings.add("a stray write is neither kept nor saved: " + stray);
+            }
+        }
+        return findings;
+    }
+
+    private boolean isSaved(Acknowledged write) {
+        return !cluster.mergedState(StrayWrites.keyOfCopy(
+                        write.key, write.value, cluster.rings().settled()))
+                .isEmpty();
+    }
+
+    private @Nullable Excuse excuseForLoss(Acknowledged write, int copies) {
+        return cluster.history().excuseForMissing(copies, write.beganNanos, write.answeredNanos, Long.MAX_VALUE);
+    }
+
+    private boolean isBroken(boolean holds, @Nullable Excuse excuse) {
+        return cluster.history().tally().judges(getClass(), holds ? null : excuse) && !holds;
+    }
+}
