@@ -9,6 +9,7 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.IndexReply;
@@ -219,6 +220,9 @@ final class EffectRunner {
 
     private void persist(int loop, DataEffect.Persist persist) {
         cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
+        if (persist.mutations().stream().anyMatch(Mutation.QuarantinePartition.class::isInstance)) {
+            cluster.history().recordQuarantine(node.id(), cluster.timeline().nowNanos());
+        }
         boolean accepted = node.disk()
                 .append(
                         persist.mutations(),

@@ -71,6 +71,18 @@ public final class Swarm {
             Fault.DRAIN_IN_TURN,
             Fault.EVICT_PODS);
 
+    /** A node with an empty directory adopts the first cluster that it meets, even that of a foreign volume. */
+    private static final Set<Fault> EMPTY_DIRECTORIES = EnumSet.of(
+            Fault.WIPE_ONCE,
+            Fault.WIPE_REPEATEDLY,
+            Fault.DRAIN_IN_TURN,
+            Fault.JOIN,
+            Fault.REPLACE,
+            Fault.REMOVE,
+            Fault.CANCEL,
+            Fault.SECOND_COMMIT,
+            Fault.COMMIT_ON_BOTH_SIDES);
+
     private Swarm() {}
 
     static Scenario draw(Randomness dice) {
@@ -103,6 +115,7 @@ public final class Swarm {
 
     private static boolean fits(Fault fault, Scenario scenario) {
         if (OF_SCENARIOS.contains(fault)
+                || (EMPTY_DIRECTORIES.contains(fault) && scenario.has(Fault.FOREIGN_VOLUMES))
                 || (OF_SITES.contains(fault) && scenario.sites() == 1)
                 || (scenario.hasPods() ? RING_CHANGES : Fault.OF_PODS).contains(fault)
                 || ((FIRST_LOSSES.contains(fault) || SCRIPTED_LOSSES.contains(fault)) && !bearsLoss(fault, scenario))) {
@@ -111,7 +124,8 @@ public final class Swarm {
         int nodes = scenario.nodes().low();
         return switch (fault) {
             case PAUSES_IN_TURN -> nodes >= 3;
-            case FOREIGN_VOLUMES -> nodes >= 3 && !scenario.hasPods();
+            case FOREIGN_VOLUMES ->
+                nodes >= 3 && !scenario.hasPods() && Collections.disjoint(scenario.faults(), EMPTY_DIRECTORIES);
             case RETURN_AFTER_REMOVAL -> nodes > scenario.replicas();
             default -> true;
         };

@@ -12,6 +12,7 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.Read;
@@ -70,11 +71,14 @@ public final class FinalReads {
         return finalStates;
     }
 
-    /** Reads that wait for the disk would otherwise fill short queues, which then rightly refuse the next ones. */
+    /** Slow reads would otherwise fill short queues, which then rightly refuse the next ones. */
     private long pauseNanos() {
-        return cluster.scenario().has(Feature.TINY_QUEUES) && cluster.scenario().has(Feature.SLOW_READS)
-                ? 25 * PAUSE_NANOS
-                : PAUSE_NANOS;
+        if (!cluster.scenario().has(Feature.TINY_QUEUES)) {
+            return PAUSE_NANOS;
+        }
+        return cluster.scenario().has(Fault.HIGH_LATENCY) || cluster.sites().areApart()
+                ? Timeline.SECOND
+                : 25 * PAUSE_NANOS;
     }
 
     /** Reads each document at all nodes. */

@@ -74,9 +74,15 @@ final class ForeignVolumes {
     private void repeat(Randomness dice, boolean onAll) {
         for (SimNode node : onAll ? machines : List.of(dice.pick(machines))) {
             long nanos = dice.between(1_500, 4_000) * Timeline.MILLI;
-            after(Timeline.SECOND, node::unmount);
-            after(Timeline.SECOND + Timeline.MILLI, other.node(node.id())::start);
+            after(Timeline.SECOND - REMOUNT_NANOS, () -> {
+                node.unmount();
+                cluster.network().resetConnections(node.id());
+            });
+            after(Timeline.SECOND, other.node(node.id())::start);
             after(Timeline.SECOND + nanos, other.node(node.id())::crash);
+            after(
+                    Timeline.SECOND + nanos + 50 * Timeline.MILLI,
+                    () -> cluster.network().resetConnections(node.id()));
             after(Timeline.SECOND + nanos + REMOUNT_NANOS, node::mount);
         }
         if (!onAll) {

@@ -8,7 +8,6 @@ import dev.gramme.sim.checks.RollbacksAreNoticed.Witnesses;
 import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -69,14 +68,6 @@ final class Snapshots {
             stale.start();
         });
         after(2_000, () -> {
-            if (cluster.isPurging()) {
-                // A node that has missed a purge saves only the current run's writes from the quarantine.
-                cluster.history()
-                        .recordLoss(
-                                restored.id(),
-                                History.Loss.WIPED_DISK,
-                                cluster.timeline().nowNanos());
-            }
             restored.crash();
             restored.start();
         });

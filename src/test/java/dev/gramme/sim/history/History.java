@@ -198,7 +198,7 @@ public final class History {
 
     /** Returns why all {@code w} copies of a write that ran between these times may be gone; null if one is left. */
     public @Nullable Excuse excuseForLosing(int w, long invokedNanos, long answeredNanos) {
-        int lostDisks = nodesWith(Loss.SILENT, invokedNanos, Long.MAX_VALUE) + (survivesWipes(1, invokedNanos) ? 0 : 1);
+        int lostDisks = lostDisks(invokedNanos, Long.MAX_VALUE);
         if (lostDisks >= w) {
             return Excuse.COPIES_LOST;
         }
@@ -207,13 +207,28 @@ public final class History {
 
     /** Returns why a quorum that overlaps with that of such a write may miss it at {@code readNanos}; else null. */
     public @Nullable Excuse excuseForMissing(int w, long invokedNanos, long answeredNanos, long readNanos) {
-        int lostDisks = nodesWith(Loss.SILENT, invokedNanos, readNanos)
-                + nodesWith(Loss.REMOVED, invokedNanos, readNanos)
-                + Math.min(1, nodesWith(Loss.WIPED_DISK, invokedNanos, readNanos));
+        int lostDisks = lostDisks(invokedNanos, readNanos) + nodesWith(Loss.REMOVED, invokedNanos, readNanos);
         if (lostDisks >= w || nodesWith(Loss.UNWITNESSED_ROLLBACK, invokedNanos, readNanos) > 0) {
             return Excuse.COPIES_LOST;
         }
         return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;
+    }
+
+    /** Wiped disks count as one, because each is rebuilt before the next is wiped. */
+    private int lostDisks(long fromNanos, long toNanos) {
+        return nodesWith(Loss.SILENT, fromNanos, toNanos) + Math.min(1, nodesWith(Loss.WIPED_DISK, fromNanos, toNanos));
+    }
+
+    /**
+     * Records that a node quarantines a partition. If it has missed a purge because its disk was lost, that loss
+     * extends to the copies which it has received since.
+     */
+    public void recordQuarantine(NodeId node, long nowNanos) {
+        losses.reversed().stream()
+                .filter(event ->
+                        event.node.equals(node) && (event.loss == Loss.SILENT || event.loss == Loss.WIPED_DISK))
+                .findFirst()
+                .ifPresent(event -> recordLoss(node, event.loss, nowNanos));
     }
 
     private int crashesBeforeSync(long invokedNanos, long answeredNanos) {

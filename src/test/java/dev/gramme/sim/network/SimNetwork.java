@@ -9,7 +9,9 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -50,10 +52,12 @@ public final class SimNetwork {
      */
     private static final class Packet {
         final Bytes bytes;
+        final long sentNanos;
         boolean isDelivered;
         boolean isReturned;
 
-        Packet(Bytes bytes) {
+        Packet(Bytes bytes, long sentNanos) {
+            this.sentNanos = sentNanos;
             this.bytes = bytes;
         }
     }
@@ -84,6 +88,7 @@ public final class SimNetwork {
     /** By sender and by the receiver's address; empty unless the bandwidth is limited. */
     private final SortedMap<NodeId, SortedMap<String, SlowLink>> slowLinks = new TreeMap<>();
 
+    private final Map<NodeId, Long> resetNanos = new HashMap<>();
     private long bytesPerSecond;
     private long sentBytes;
     private NetworkConditions conditions = NetworkConditions.GOOD;
@@ -142,6 +147,11 @@ public final class SimNetwork {
 
     private SortedMap<String, SlowLink> slowLinksOf(NodeId node) {
         return slowLinks.computeIfAbsent(node, first -> new TreeMap<>());
+    }
+
+    /** Drops all messages that are on their way from or to this node, as TCP does when another process takes over. */
+    public void resetConnections(NodeId node) {
+        resetNanos.put(node, timeline.nowNanos());
     }
 
     public NetworkConditions conditions() {
@@ -209,7 +219,7 @@ public final class SimNetwork {
                 || (message instanceof Message.ReplicaPut && losesVersions.test(from, to))) {
             return;
         }
-        Packet packet = new Packet(bytes);
+        Packet packet = new Packet(bytes, timeline.nowNanos());
         Link link = links.computeIfAbsent(from, f -> new TreeMap<>())
                 .computeIfAbsent(to, t -> new Link(random.between(50 * Timeline.MICRO, Timeline.MILLI)));
         transmit(link, from, to, address, packet);
@@ -248,6 +258,9 @@ public final class SimNetwork {
 
     private void arrive(
             NodeId from, NodeId to, String address, Packet packet, boolean notifiesSender, boolean notifiesOfSplit) {
+        if (packet.sentNanos < Math.max(resetNanos.getOrDefault(from, 0L), resetNanos.getOrDefault(to, 0L))) {
+            return;
+        }
         Message message = MessageCodec.decode(packet.bytes);
         if (!isConnected(from, to)) {
             NetworkSplit stall = findStall(from, to);
