@@ -41,6 +41,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.RebuildStatus;
@@ -373,7 +374,8 @@ public class MemoryNode
         Content content;
         try {
             var asked = new DocumentState.Asked(dot, command.action().withExpiry(expires));
-            content = document.with(List.of(asked), command.seen(), time, now).content();
+            content = document.with(List.of(asked), command.seen(), time, RetryWindow.DEFAULT, now)
+                    .content();
         } catch (RefusedChangeException e) {
             return new PutOutcome.Failed(e.failure(), String.valueOf(e.getMessage()));
         }

@@ -9,6 +9,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.controlplane.ControlSettings;
@@ -599,11 +600,19 @@ public final class SimCluster {
     private void recordStored(NodeId node, Key key, VersionSet state, long nowNanos, long aheadMillis) {
         if (state.register() == null
                 && !scenario.name().endsWith(COSTS)
-                && !Bucket.hasDocuments(key)
                 && !Bucket.isStrong(key)
                 && !Bucket.isAboutIndexes(key)) {
-            history.ledger().recordStored(node, key, state, nowNanos, aheadMillis);
+            history.ledger()
+                    .forgetting()
+                    .recordStored(node, key, state, limits.retryWindow(), nowNanos, this::hasOlderMembers);
+            if (!Bucket.hasDocuments(key)) {
+                history.ledger().recordStored(node, key, state, nowNanos, aheadMillis);
+            }
         }
+    }
+
+    private boolean hasOlderMembers() {
+        return serving().stream().anyMatch(process -> process.view().newestFormatOfAll() < Formats.RESENT_CHANGES);
     }
 
     /** Records the listed states that the node still has unchanged. It purges only those. */

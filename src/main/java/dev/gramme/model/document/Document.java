@@ -2,6 +2,7 @@ package dev.gramme.model.document;
 
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.RetryWindow;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A JSON document as a CRDT: its content, and enough history to merge it with concurrent versions of itself. The
@@ -62,9 +64,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      *
      * <p>Two corrections follow. If two nodes have applied the same retried change, only one copy of its results stays
      * ({@link RepeatedParts}). And an {@link UninformedWrite} is applied again, unless both documents already knew
-     * everything that its client had read.
+     * everything that its client had read. {@link LateCopies} takes over the resent changes that have left the log.
      */
-    Document merge(Document other) {
+    Document merge(Document other, ResentChanges resent) {
         if (other.context.isEmpty() || equals(other)) {
             return this;
         }
@@ -76,16 +78,17 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         List<RecentChanges.Group> unsettled = all.groups().stream()
                 .filter(group -> group.isUninformed() && !(hasSettled(group) && other.hasSettled(group)))
                 .toList();
+        LateCopies late = LateCopies.of(resent, all, this, other);
         if (unsettled.isEmpty()) {
-            return merged.withoutCopies(changes.repeatedIn(all, other.changes));
+            return late.joined(merged.withoutCopies(late.others(changes.repeatedIn(all, other.changes))));
         }
         List<List<Dot>> repeated = all.repeated();
         RepeatedParts copies = new RepeatedParts(repeated, all.uninformed());
-        merged = merged.withoutCopies(repeated);
+        merged = merged.withoutCopies(late.others(repeated));
         for (RecentChanges.Group write : unsettled) {
             merged = new UninformedWrite(merged, write, copies).settled();
         }
-        return merged.withoutCopies(repeated);
+        return late.joined(merged.withoutCopies(late.others(repeated)));
     }
 
     /** Whether the document knows this uninformed write, and all that its client had read. */
@@ -218,7 +221,13 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * @param keys the same changes with their idempotency keys
      * @throws RefusedChangeException if the document does not allow one of the changes
      */
-    Document with(List<Stamped> changed, CausalContext seen, RecentChanges.Group keys, long wallMillis) {
+    Document with(
+            List<Stamped> changed,
+            CausalContext seen,
+            RecentChanges.Group keys,
+            ResentChanges resent,
+            RetryWindow window,
+            long wallMillis) {
         boolean isWhole = changed.getFirst().change().isWhole();
         CausalContext read = isWhole ? seen : context;
         // A write-back is compared with what the client has read. That can't be reconstructed if the read is older than
@@ -229,11 +238,26 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         // If this node lacks some of what the client has read, it can't tell which fields were edited. It then rewrites
         // all of them, and a later merge corrects that (UninformedWrite).
         boolean isInformed = knows(read);
+        RecentChanges recent = changes.with(isInformed ? keys : keys.uninformedOf(read), window, wallMillis);
+        CausalContext known = context.withUpTo(changed.getLast().stamp().dot()).join(recent.forgotten());
+        if (!isWhole) {
+            return edited(changed, asItIs(), isInformed).done(known, recent);
+        }
+        // The client may have read only one copy of a repeated change.
+        LateCopies late = LateCopies.of(resent, changes, this);
+        List<List<Dot>> repeated = late.others(changes.repeated());
         // If this change has cleared expired content, its client has not left that content unchanged, but writes it
         // again.
         Dot first = changed.getFirst().stamp().dot();
-        ReadDocument asRead =
-                isWhole ? readBy(isInformed && context.covers(first) ? read.withDot(first) : read) : asItIs();
+        CausalContext all = late.completing(isInformed && context.covers(first) ? read.withDot(first) : read);
+        DocumentEditor editor = edited(changed, late.countedAsIn(read, this).readBy(all, repeated), isInformed);
+        return repeated.isEmpty() && late.changes().isEmpty()
+                ? editor.done(known, recent)
+                : late.joined(editor.done(known, changes).withoutCopies(repeated))
+                        .remembering(recent);
+    }
+
+    private DocumentEditor edited(List<Stamped> changed, ReadDocument asRead, boolean isInformed) {
         WrittenLists lists = new WrittenLists(asRead);
         List<Stamped> asked = changed.stream()
                 .map(one -> isInformed
@@ -242,18 +266,17 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                 .toList();
         DocumentEditor editor = new DocumentEditor(this, lists.replaced());
         asked.forEach(editor::apply);
-        Dot last = changed.getLast().stamp().dot();
-        RecentChanges recent =
-                changes.with(isInformed ? keys : keys.uninformedOf(read)).trimmed(wallMillis);
-        CausalContext known = context.withUpTo(last).join(recent.forgotten());
-        return editor.done(known, recent).withoutCopies(isWhole ? changes.repeated() : List.of());
+        return editor;
     }
 
     /** Returns the document as a client with this context has read it. */
     ReadDocument readBy(CausalContext seen) {
+        return readBy(seen, changes.repeated());
+    }
+
+    private ReadDocument readBy(CausalContext seen, List<List<Dot>> repeated) {
         CausalContext all = seen.join(changes.readBefore(seen));
-        return new ReadDocument(
-                parts, seen, all, changes.unsettledIn(seen), countedOnce(changes.repeated(), seen), Set.of());
+        return new ReadDocument(parts, seen, all, changes.unsettledIn(seen), countedOnce(repeated, seen), Set.of());
     }
 
     /** Returns the document with a larger context, which also covers versions of the key that were no document. */
@@ -263,7 +286,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     /** Returns the document with only its latest {@code groups} groups of changes. */
     Document remembering(int groups) {
-        RecentChanges recent = changes.latest(groups);
+        return remembering(changes.latest(groups));
+    }
+
+    private Document remembering(RecentChanges recent) {
         return new DocumentEditor(this, asItIs()).done(context.join(recent.forgotten()), recent);
     }
 
@@ -280,16 +306,17 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     }
 
     /** Whether both documents show something that the same change has written. */
-    boolean sharesContentWith(Document other) {
+    boolean sharesContentWith(Document other, ResentChanges resent) {
         Set<Part.Id> own = parts.stream().filter(Part::isLive).map(Part::id).collect(Collectors.toSet());
         return other.parts.stream().anyMatch(part -> part.isLive() && own.contains(part.id()))
                 || tallies.stream().anyMatch(tally -> other.tallies.stream().anyMatch(tally::overlaps))
-                || wasCreatedLike(other);
+                || wasCreatedLike(other, resent);
     }
 
     /** Whether two nodes have created the documents from one change, which was retried. */
-    private boolean wasCreatedLike(Document other) {
-        return changes.union(other.changes).repeated().stream()
+    private boolean wasCreatedLike(Document other, ResentChanges resent) {
+        RecentChanges all = changes.union(other.changes);
+        return Stream.concat(all.repeated().stream(), LateCopies.of(resent, all, this, other).changes().stream())
                 .anyMatch(dots -> wasCreatedBy(dots) && other.wasCreatedBy(dots));
     }
 

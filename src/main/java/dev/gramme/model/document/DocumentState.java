@@ -8,6 +8,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
@@ -79,9 +80,10 @@ public final class DocumentState {
         Document document = Document.EMPTY;
         List<Version> plain = new ArrayList<>(0);
         long expiresMillis = -1;
+        ResentChanges resent = ResentChanges.of(state);
         for (Version sibling : state.siblings()) {
             Document one = documentOf(sibling);
-            document = document.merge(ended.contains(sibling) ? one.cleared(clearing) : one);
+            document = document.merge(ended.contains(sibling) ? one.cleared(clearing) : one, resent);
             if (sibling.content().tombstone()) {
                 continue;
             }
@@ -182,10 +184,31 @@ public final class DocumentState {
 
     /** Returns the earlier attempt with the same idempotency key; null if the document remembers none. */
     public @Nullable Attempt find(Action change) {
-        RecentChanges.Found found = document.changes().find(keyHash(change));
+        long keyHash = keyHash(change);
+        RecentChanges.Found recent = document.changes().find(keyHash);
+        RecentChanges.Found found =
+                recent != null ? recent : ResentChanges.of(state).find(keyHash);
         return found == null
                 ? null
                 : new Attempt(found.stamp().dot(), found.stamp().time(), found.digest() != digest(change));
+    }
+
+    /** Returns the entry by which the key can remember a resent change; null if the document does not know it. */
+    public @Nullable ReplacedWrite entryOf(Action change) {
+        Attempt copy = find(change);
+        return copy == null ? null : new ReplacedWrite(keyHash(change), copy.time, copy.dot, digest(change));
+    }
+
+    /**
+     * Returns entries for the copies of resent changes that the siblings have brought together. The key must remember
+     * them all, because other replicas and clients may still know only one when they leave the log.
+     */
+    public List<ReplacedWrite> mergedCopies() {
+        return state.siblings().size() < 2
+                ? List.of()
+                : ResentChanges.of(state).repeatedIn(document.changes()).stream()
+                        .flatMap(List::stream)
+                        .toList();
     }
 
     /** Returns a hybrid logical time after which {@link #find} knows every change. */
@@ -223,15 +246,16 @@ public final class DocumentState {
      * @param time of all the changes
      * @throws RefusedChangeException if the document does not allow one of the changes
      */
-    public DocumentState with(List<Asked> asked, CausalContext seen, long time, long wallMillis) {
+    public DocumentState with(List<Asked> asked, CausalContext seen, long time, RetryWindow window, long wallMillis) {
         List<Version> ended = Expiry.ended(state, wallMillis);
         DocumentState left = ended.isEmpty()
                 ? this
                 : of(state, ended, new Stamp(asked.getFirst().dot(), time));
-        return left.changedBy(asked, seen, time, wallMillis);
+        return left.changedBy(asked, seen, time, window, wallMillis);
     }
 
-    private DocumentState changedBy(List<Asked> asked, CausalContext seen, long time, long wallMillis) {
+    private DocumentState changedBy(
+            List<Asked> asked, CausalContext seen, long time, RetryWindow window, long wallMillis) {
         Action first = asked.getFirst().action();
         long expires = expiryBefore(first, seen);
         boolean isExpired = expires != 0 && expires <= wallMillis;
@@ -246,8 +270,8 @@ public final class DocumentState {
             throw new RefusedChangeException(
                     "the value is not a JSON document, so no part of it can be changed: replace it with PUT");
         }
-        DocumentLimits.Encoded after =
-                DocumentLimits.withShortHistory(before.with(changes, seen, group(asked, time), wallMillis));
+        DocumentLimits.Encoded after = DocumentLimits.withShortHistory(
+                before.with(changes, seen, group(asked, time), ResentChanges.of(state), window, wallMillis));
         if (!changes.stream().allMatch(one -> one.change().onlyRemoves())) {
             DocumentLimits.check(after);
         }

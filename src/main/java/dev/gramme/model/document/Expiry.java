@@ -55,9 +55,13 @@ public final class Expiry {
         }
         List<Document> left =
                 unexpired.values().stream().map(DocumentState::documentOf).toList();
+        ResentChanges resent = ResentChanges.of(state);
         return state.siblings().stream()
                 .filter(sibling -> sibling.content().isExpired(wallMillis))
-                .filter(sibling -> left.stream().noneMatch(DocumentState.documentOf(sibling)::sharesContentWith))
+                .filter(sibling -> {
+                    Document expired = DocumentState.documentOf(sibling);
+                    return left.stream().noneMatch(other -> expired.sharesContentWith(other, resent));
+                })
                 .toList();
     }
 }

@@ -3,6 +3,8 @@ package dev.gramme.model.document;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -19,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  * retries. It also bounds the rest of the history: once a change drops out of the log, the document forgets the parts
  * that it removed, and a client that read the document before that change can no longer write it back. Immutable.
  *
- * <p>A document keeps the changes of the last hour, but at most {@value #MAX_CHANGES}, and the {@value #MIN_CHANGES}
- * latest ones for a day. So the log is short, unless a document changes all the time. Then its coordinator batches
- * waiting changes into one version of the key, so that the log is not written again for each. It is shorter if the
- * changes take much room ({@link DocumentLimits#MAX_HISTORY_BYTES}).
+ * <p>A document keeps the changes of the last hour, up to {@link RetryWindow#documentChanges}, and the
+ * {@value #MIN_CHANGES} latest ones for a day. So the log is short, unless a document changes all the time. Then its
+ * coordinator batches waiting changes into one version of the key, so that the log is not written again for each. It is
+ * shorter if the changes take much room ({@link DocumentLimits#MAX_HISTORY_BYTES}).
  *
  * <p>The log also marks each {@link UninformedWrite}, so that a later merge can settle it.
  *
@@ -30,10 +32,9 @@ import org.jspecify.annotations.Nullable;
  * @param forgotten the changes that were dropped from the list, with all earlier ones of the same actors
  */
 record RecentChanges(List<Group> groups, CausalContext forgotten) {
-    static final int MAX_CHANGES = 16_384;
+
     static final int MIN_CHANGES = 128;
     static final long HOUR_MILLIS = 3_600_000;
-    static final long DAY_MILLIS = 86_400_000;
 
     static final RecentChanges NONE = new RecentChanges(List.of(), CausalContext.EMPTY);
 
@@ -59,6 +60,10 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
 
         Group uninformedOf(CausalContext unknown) {
             return new Group(actor, time, counters, keyHashes, digests, unknown);
+        }
+
+        ReplacedWrite entry(int index) {
+            return new ReplacedWrite(keyHashes[index], time, dot(index), digests[index]);
         }
 
         Dot dot(int index) {
@@ -98,8 +103,9 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
         return null;
     }
 
-    RecentChanges with(Group group) {
-        return union(new RecentChanges(List.of(group), CausalContext.EMPTY));
+    /** Adds a group, and drops the earlier ones that the document need not remember any longer. */
+    RecentChanges with(Group group, RetryWindow window, long wallMillis) {
+        return union(new RecentChanges(List.of(group), CausalContext.EMPTY)).trimmedBefore(group, window, wallMillis);
     }
 
     RecentChanges union(RecentChanges other) {
@@ -204,11 +210,10 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
         return unsettled;
     }
 
-    /** Returns the changes that a document still remembers at this time. */
-    RecentChanges trimmed(long wallMillis) {
+    private RecentChanges trimmedBefore(Group added, RetryWindow window, long wallMillis) {
         int left = groups.stream().mapToInt(Group::size).sum();
         int dropped = 0;
-        while (dropped < groups.size() && !isKept(groups.get(dropped), left, wallMillis)) {
+        while (!groups.get(dropped).equals(added) && !isKept(groups.get(dropped), left, window, wallMillis)) {
             left -= groups.get(dropped++).size();
         }
         return latest(groups.size() - dropped);
@@ -225,8 +230,9 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
     }
 
     /** @param left the number of changes from this group on */
-    private static boolean isKept(Group group, int left, long wallMillis) {
+    private static boolean isKept(Group group, int left, RetryWindow window, long wallMillis) {
         long age = wallMillis - HybridLogicalClock.millis(group.time);
-        return left <= (age <= HOUR_MILLIS ? MAX_CHANGES : age <= DAY_MILLIS ? MIN_CHANGES : 0);
+        return left <= window.documentChanges()
+                && (age <= HOUR_MILLIS || (age <= RetryWindow.DAY_MILLIS && left <= MIN_CHANGES));
     }
 }

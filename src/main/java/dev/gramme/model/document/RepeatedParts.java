@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
  * part.
  */
 final class RepeatedParts {
-    private static final Comparator<Part> FIRST_COPY = ((Comparator<Part>) Part::compareInField)
+    static final Comparator<Part> FIRST_COPY = ((Comparator<Part>) Part::compareInField)
             .thenComparing(copy -> copy.written().dot());
 
     /** Maps the dot of each attempt to the lowest dot of its change, which stands for the whole change. */
@@ -233,7 +233,7 @@ final class RepeatedParts {
     }
 
     /** Returns a key that is equal for parts that replace each other: all values of one field, or equal elements. */
-    private static Leaf place(Leaf leaf) {
+    static Leaf place(Leaf leaf) {
         return leaf.isValue() ? Leaf.value(leaf.path(), "") : leaf.trace();
     }
 

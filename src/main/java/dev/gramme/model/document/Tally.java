@@ -213,6 +213,28 @@ record Tally(
         return index < 0 ? null : recent.amount(index);
     }
 
+    /** Returns the amount of an increment that another actor has counted instead; null for any other dot. */
+    @Nullable
+    BigDecimal repeatedAmountOf(Dot dot) {
+        int index = dot.actor() == actor ? repeated.find(dot.counter()) : -1;
+        return index < 0 ? null : repeated.amount(index);
+    }
+
+    /** Whether an increment with this dot lies in the part of the sum that was neither replaced nor removed. */
+    boolean spans(Dot dot) {
+        return dot.actor() == actor
+                && dot.counter() >= since
+                && dot.counter() > resetPoint().counter()
+                && dot.counter() <= total.counter();
+    }
+
+    /** Whether this change has replaced increments that still count in another copy of this tally. */
+    boolean hasResetSomeOf(Tally copy, Dot change) {
+        return ORDER.compare(this, copy) == 0
+                && copy.isLive()
+                && resetPointAmong(change::equals).counter() > copy.resetPoint().counter();
+    }
+
     /** Returns the tally without the increment with this counter, because another actor has counted it too. */
     Tally withRepeated(long counter, BigDecimal amount) {
         return with(resets, repeated.union(Increments.NONE.plus(List.of(new Point(counter, amount)))));
@@ -243,7 +265,10 @@ record Tally(
 
     /** Drops the increments and resets that only a client that has not yet seen {@code seen} would need. */
     Tally forgetting(CausalContext seen) {
-        long gone = Math.max(forgotten, recent.lastUpTo(seen.contiguousCounterOf(actor)));
+        long old = recent.lastUpTo(seen.contiguousCounterOf(actor));
+        // A forgotten increment is assumed to count, so forgetting only repeated ones would show a removed number as 0.
+        long gone =
+                Math.max(forgotten, isLive() ? old : Math.min(old, resetPoint().counter()));
         int reset = 0;
         while (reset < resets.size() - 1 && seen.covers(resets.get(reset + 1).by())) {
             reset++;

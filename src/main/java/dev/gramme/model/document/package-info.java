@@ -55,6 +55,10 @@
  * key has two dots, a merge keeps only one copy of each part that the change wrote, and counts its increments once. A
  * removal of one copy removes all of them ({@link RepeatedParts}).
  *
+ * <p>A change that was hedged, or resent by a node, must act once however busy the document is. The key remembers these
+ * few changes apart from the log ({@link ResentChanges}), and a merge infers what the log has forgotten of them
+ * ({@link LateCopies}).
+ *
  * <p>Merged documents are equal on all nodes that hold the same siblings, because siblings are merged in the order of
  * their dots.
  */

@@ -120,9 +120,12 @@ public final class MergedItemWrite {
                 // No reason to settle for fewer replicas.
                 throw Refusal.of(Failure.NO_MEMORY, PutOutcome.NO_MEMORY.detail());
             }
+            RequestOptions again = first instanceof PutOutcome.Indeterminate
+                    ? ANY_NODE.withCopy(RequestOptions.Copy.FURTHER)
+                    : ANY_NODE;
             return isDone(first)
                     ? then.get()
-                    : new ItemStep.Put(command.withOptions(ANY_NODE), second -> {
+                    : new ItemStep.Put(command.withOptions(again), second -> {
                         check(first, second);
                         return then.get();
                     });

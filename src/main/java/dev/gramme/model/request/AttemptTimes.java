@@ -3,7 +3,7 @@ package dev.gramme.model.request;
 import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
@@ -68,21 +68,23 @@ public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMill
     }
 
     /** Returns the siblings that this write may replace or outrank, because they can't have come after it. */
-    public List<Version> earlierVersions(VersionSet state) {
-        long limitMillis = mayBeForgottenBy(state) ? firstMillis : hedgeMillis;
+    public List<Version> earlierVersions(VersionSet state, RetryWindow window) {
+        long limitMillis = mayBeForgottenBy(state, window) ? firstMillis : hedgeMillis;
         return state.siblings().stream()
                 .filter(sibling -> HybridLogicalClock.millis(sibling.time()) < limitMillis)
                 .toList();
     }
 
     /** Returns the highest time of the {@link #earlierVersions}; 0 if there are none. */
-    public long latestEarlierTime(VersionSet state) {
-        return earlierVersions(state).stream().mapToLong(Version::time).max().orElse(0);
+    public long latestEarlierTime(VersionSet state, RetryWindow window) {
+        return earlierVersions(state, window).stream()
+                .mapToLong(Version::time)
+                .max()
+                .orElse(0);
     }
 
-    private boolean mayBeForgottenBy(VersionSet state) {
-        ReplacedWrites replaced = state.replaced();
-        return replaced.size() == ReplacedWrites.MAX_REPLACED && isSinceFirst(replaced.time(0));
+    private boolean mayBeForgottenBy(VersionSet state, RetryWindow window) {
+        return isSinceFirst(state.replaced().forgottenTime(window));
     }
 
     private boolean isSinceFirst(long time) {
@@ -90,9 +92,9 @@ public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMill
     }
 
     /** Returns why this attempt must not write a value or a tombstone over {@code state}; empty if it may. */
-    public Optional<Objection> objection(VersionSet state, ConflictPolicy policy, long nowMillis) {
+    public Optional<Objection> objection(VersionSet state, ConflictPolicy policy, RetryWindow window, long nowMillis) {
         // If the last write wins, a forgotten write simply loses against those that have pushed it out.
-        if (mayBeForgottenBy(state) && (isFirst() || policy != ConflictPolicy.LAST_WRITE_WINS)) {
+        if (mayBeForgottenBy(state, window) && (isFirst() || policy != ConflictPolicy.LAST_WRITE_WINS)) {
             return Objection.of(FORGOTTEN);
         }
         return objectionToReplacing(state, nowMillis).or(() -> objectionAt(nowMillis, deadlineMillis));

@@ -3,6 +3,7 @@ package dev.gramme.model.request;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
@@ -86,19 +87,19 @@ public record PutCommand(
      * Returns the command so that it also replaces the versions that a read has found. A hedged write spares those that
      * may have come after it.
      */
-    public PutCommand replacing(VersionSet found) {
+    public PutCommand replacing(VersionSet found, RetryWindow window) {
         AttemptTimes attempt = options.attempt();
-        List<Version> earlier = attempt == null ? found.siblings() : attempt.earlierVersions(found);
+        List<Version> earlier = attempt == null ? found.siblings() : attempt.earlierVersions(found, window);
         CausalContext all = earlier.size() == found.siblings().size()
                 ? seen.join(found.context())
                 : seen.withDots(earlier.stream().map(Version::dot).toList());
-        return laterThan(found).withSeen(all);
+        return laterThan(found, window).withSeen(all);
     }
 
     /** Returns the command so that it is dated after the versions that a read has found, with the same exception. */
-    public PutCommand laterThan(VersionSet found) {
+    public PutCommand laterThan(VersionSet found, RetryWindow window) {
         AttemptTimes attempt = options.attempt();
-        long time = attempt == null ? found.latestTime() : attempt.latestEarlierTime(found);
+        long time = attempt == null ? found.latestTime() : attempt.latestEarlierTime(found, window);
         return new PutCommand(key, seen, Math.max(seenTime, time), action, options, requestTime, mode, memory);
     }
 

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * replica recognise a late retry of a write whose version is already gone. Immutable.
  *
  * <p>There is at most one {@linkplain ReplacedWrite entry} for each write. Only the newest {@value #MAX_REPLACED} are
- * kept, and of these only those that are at most {@link #REPLACED_WINDOW_MILLIS} older than the newest. The
+ * kept, and of these only those that are at most a day older than the newest. The
  * {@link ResentWrites} come in addition: {@link #find} knows them, but {@link #size} and the indexes leave them out.
  *
  * <p>A join-semilattice under {@link #union}. The result depends only on the entries that were ever added: an entry
@@ -20,12 +20,8 @@ import org.jspecify.annotations.Nullable;
  * So they are one array of numbers, not objects.
  */
 public final class ReplacedWrites {
+    /** The limit of the stored format. A node may keep fewer: see {@link #newest}. */
     public static final int MAX_REPLACED = 32;
-    /**
-     * A day. It must be far longer than clocks may differ ({@link HybridLogicalClock#MAX_DRIFT_MILLIS}); otherwise one
-     * fast clock would make all nodes forget.
-     */
-    public static final long REPLACED_WINDOW_MILLIS = 86_400_000;
 
     public static final ReplacedWrites NONE = new ReplacedWrites(new long[0]);
 
@@ -85,7 +81,7 @@ public final class ReplacedWrites {
 
     private static boolean isTooOld(long time, long newest) {
         // Unsigned, because the difference of two ordered longs may not fit a signed one.
-        return Long.compareUnsigned(newest - time, REPLACED_WINDOW_MILLIS << HybridLogicalClock.LOGICAL_BITS) > 0;
+        return Long.compareUnsigned(newest - time, RetryWindow.DAY_MILLIS << HybridLogicalClock.LOGICAL_BITS) > 0;
     }
 
     public int size() {
@@ -133,6 +129,17 @@ public final class ReplacedWrites {
         }
         ReplacedWrite older = resent.findReplaced(ReplacedWrite.hash(idempotencyKey));
         return older == null || isTooOld(older.time(), Math.max(older.time(), time(size - 1))) ? null : older;
+    }
+
+    /** Returns the newest {@code limit} entries, and as many resent writes. Like the other limits, this keeps the join. */
+    ReplacedWrites newest(int limit) {
+        ReplacedWrites kept = size <= limit ? this : filtered(index -> index >= size - limit);
+        return kept.withResent(resent.newest(limit));
+    }
+
+    /** Returns the hybrid logical time up to which newer entries may have pushed out others; 0 if there is room. */
+    public long forgottenTime(RetryWindow window) {
+        return size < window.replacedWrites() ? 0 : time(size - window.replacedWrites());
     }
 
     public ResentWrites resent() {
@@ -271,7 +278,7 @@ public final class ReplacedWrites {
      * get a time close to that one.
      */
     ReplacedWrites keepingRecent(ReplacedWrites before, long nowMillis) {
-        long margin = HybridLogicalClock.firstOf(REPLACED_WINDOW_MILLIS / 2);
+        long margin = HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS / 2);
         if (size == 0 || time(size - 1) - HybridLogicalClock.firstOf(nowMillis) < margin) {
             return this;
         }
@@ -279,7 +286,7 @@ public final class ReplacedWrites {
         ReplacedWrites kept = this;
         for (int i = 0; i < before.size; i++) {
             ReplacedWrite entry = before.get(i);
-            boolean isRecent = nowMillis - HybridLogicalClock.millis(entry.time()) <= REPLACED_WINDOW_MILLIS;
+            boolean isRecent = nowMillis - HybridLogicalClock.millis(entry.time()) <= RetryWindow.DAY_MILLIS;
             if (isRecent
                     && entry.time() < newest
                     && isTooOld(entry.time(), newest)

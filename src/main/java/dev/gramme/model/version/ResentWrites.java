@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * ordinary write by then, and would show that version as a sibling. So {@link ReplacedWrites} keeps these few writes
  * apart, where ordinary ones don't push them out. Immutable, and a join-semilattice under {@link #union}.
  *
+ * <p>For a document, an entry names one copy of a change instead of a version, and is never marked as replaced.
+ *
  * @param entries at most {@value #MAX_RESENT}, the oldest first
  */
 public record ResentWrites(List<Entry> entries) {
@@ -45,6 +47,10 @@ public record ResentWrites(List<Entry> entries) {
 
     ResentWrites union(ResentWrites other) {
         return other.isEmpty() || equals(other) ? this : of(Stream.concat(entries.stream(), other.entries.stream()));
+    }
+
+    ResentWrites newest(int limit) {
+        return entries.size() <= limit ? this : of(entries.stream().skip(entries.size() - limit));
     }
 
     /** Adds a write, unless it is known. */

@@ -217,6 +217,20 @@ public record VersionSet(
         return register != null ? this : withReplaced(replaced.keepingRecent(earlier.replaced, nowMillis));
     }
 
+    /** Counts these changes of a document among the {@link ResentWrites}. */
+    public VersionSet rememberingResent(List<ReplacedWrite> changes) {
+        if (changes.isEmpty()) {
+            return this;
+        }
+        ResentWrites more = ResentWrites.of(changes.stream().map(change -> new ResentWrites.Entry(change, false)));
+        return withReplaced(replaced.union(ReplacedWrites.NONE.withResent(more).coveredBy(context)));
+    }
+
+    /** Returns the state without the writes that the window has no room for. */
+    public VersionSet within(RetryWindow window) {
+        return register != null ? this : withReplaced(replaced.newest(window.replacedWrites()));
+    }
+
     public boolean hasResentWrites() {
         return !replaced.resent().isEmpty();
     }

@@ -175,6 +175,9 @@ public final class Formats {
     /** No new message: such members keep quiet connections open, and accept several from one node. */
     public static final int STRIPES = 16;
 
+    /** No new message, but documents with resent changes, which older versions would merge differently. */
+    public static final int RESENT_CHANGES = 17;
+
     /** The digest of a state, as the answer to a get. */
     public static final int DIGEST_READS = 16;
 

@@ -6,6 +6,7 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
@@ -54,7 +55,8 @@ public final class FormatDowngrade {
     public static Message of(Message message, int understands) {
         Message plain = understands < Formats.LOST_PARTITIONS ? withoutLosses(message) : message;
         if (understands < Formats.HEDGED_WRITES && MessageCodec.formatOf(plain) >= Formats.HEDGED_WRITES) {
-            plain = convert(plain, VersionSet::withoutResentWrites, UnaryOperator.identity(), UnaryOperator.identity());
+            plain = convert(
+                    plain, VersionSet::withoutResentWrites, FormatDowngrade::asFirstCopy, UnaryOperator.identity());
         }
         if (understands < Formats.PLAIN_PASTS && MessageCodec.formatOf(plain) >= Formats.PLAIN_PASTS) {
             plain = withoutPlainPasts(plain);
@@ -85,6 +87,12 @@ public final class FormatDowngrade {
             }
             default -> convert(message, Register::withoutPlainPast, UnaryOperator.identity(), UnaryOperator.identity());
         };
+    }
+
+    private static PutCommand asFirstCopy(PutCommand put) {
+        return put.options().copy() == RequestOptions.Copy.FURTHER
+                ? put.withOptions(put.options().withCopy(RequestOptions.Copy.FIRST))
+                : put;
     }
 
     private static Message withoutLosses(Message message) {

@@ -14,7 +14,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
-import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.InternalClient;
 import java.util.ArrayList;
@@ -52,8 +52,7 @@ final class DeleteJobs {
         }
     }
 
-    private static final int DONE_SECONDS =
-            (int) TimeUnit.MILLISECONDS.toSeconds(ReplacedWrites.REPLACED_WINDOW_MILLIS);
+    private static final int DONE_SECONDS = (int) TimeUnit.MILLISECONDS.toSeconds(RetryWindow.DAY_MILLIS);
 
     private final InternalClient client;
     private final RequestOptions options;

@@ -7,12 +7,14 @@ import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
@@ -22,7 +24,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -63,41 +64,76 @@ final class DocumentWriter {
             throw new RefusedChangeException(
                     Failure.UNAVAILABLE, "this node has not heard yet that the bucket merges documents: try again");
         }
-        CausalContext seen = commands.getLast().seen();
         DocumentState document = state(before);
         List<PutCommand> fresh = new ArrayList<>(commands.size());
         Set<Bytes> keys = new HashSet<>();
         DocumentState.Attempt earlier = null;
         for (PutCommand command : commands) {
-            earlier = earlierAttempt(command, document);
-            if (earlier == null && keys.add(command.action().idempotencyKey())) {
+            DocumentState.Attempt found = earlierAttempt(command, document);
+            earlier = found == null ? earlier : found;
+            if (found == null
+                    && command.options().copy() != RequestOptions.Copy.REMINDER
+                    && keys.add(command.action().idempotencyKey())) {
                 refuseIfLate(command, document, before, event.now());
                 fresh.add(minter.withRequestTime(command, bucket, event.now()));
             } else {
                 event.out().count(MetricEvent.PUT_RETRY_COLLAPSED);
             }
         }
-        // All changes are retries, so the answer names the earlier attempt and the state stays as it is.
-        if (fresh.isEmpty()) {
-            DocumentState.Attempt done = Objects.requireNonNull(earlier);
-            return new VersionWriter.NewState(
-                    before, done.dot(), done.time(), seen.withDot(done.dot()), document.expiresMillis());
+        if (!fresh.isEmpty()) {
+            return changed(commands, fresh, document, before, owned, event);
         }
+        if (earlier == null) {
+            throw new RefusedChangeException(Failure.LATE_ATTEMPT, "the document has forgotten this change");
+        }
+        // All changes are retries, so the answer names the earlier attempt and the document stays as it is.
+        VersionSet after = rememberingResent(before, commands, document, event);
+        CausalContext context = commands.getLast().seen().withDot(earlier.dot());
+        return new VersionWriter.NewState(after, earlier.dot(), earlier.time(), context, document.expiresMillis());
+    }
+
+    /** @param fresh those of the commands that the document does not know yet */
+    private VersionWriter.NewState changed(
+            List<PutCommand> commands,
+            List<PutCommand> fresh,
+            DocumentState document,
+            VersionSet before,
+            boolean owned,
+            EventContext event) {
+        CausalContext seen = commands.getLast().seen();
         long expiredMillis = expiredUpTo(before, fresh.getFirst(), event.now());
         List<DocumentState.Asked> minted = mint(fresh, before, owned, event);
         Dot dot = minted.getLast().dot();
         long time = fresh.stream()
-                .mapToLong(command -> minter.time(command, before, event.now()))
+                .mapToLong(command -> minter.time(command, before, event))
                 .max()
                 .getAsLong();
-        DocumentState changed = document.with(minted, seen, time, expiredMillis);
+        DocumentState changed =
+                document.with(minted, seen, time, event.cluster().retryWindow(), expiredMillis);
         Content content = changed.content();
         CausalContext replaced = document.replacedBy(fresh.getFirst().action(), seen, expiredMillis);
-        VersionSet after = before.put(replaced, new Version(dot, time, content));
+        VersionSet written = rememberingResent(before, commands, document, event)
+                .rememberingResent(document.mergedCopies())
+                .put(replaced, new Version(dot, time, content));
+        VersionSet after = rememberingResent(written, commands, changed, event);
         latest.put(dot, new Latest(content, changed));
         // The client has replaced all that it has seen beyond the vector.
         CausalContext context = seen.vector().withDot(dot);
         return new VersionWriter.NewState(after, dot, time, context, content.expiresMillis());
+    }
+
+    /** Lets the key remember those of the commands that were resent, and that the document knows. */
+    private static VersionSet rememberingResent(
+            VersionSet state, List<PutCommand> commands, DocumentState document, EventContext event) {
+        VersionSet after = state;
+        for (PutCommand command : commands) {
+            if (command.options().isResent()
+                    && event.cluster().remembersResentWrites(command.key())
+                    && document.entryOf(command.action()) instanceof ReplacedWrite entry) {
+                after = after.rememberingResent(List.of(entry));
+            }
+        }
+        return after;
     }
 
     /**

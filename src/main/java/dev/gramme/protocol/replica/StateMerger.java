@@ -54,6 +54,7 @@ final class StateMerger {
         return owned.mergeAndRemember(state)
                 .rememberingRecent(owned, nowMillis)
                 .rememberingRecent(state, nowMillis)
-                .applyPolicy(event.cluster().policy(key));
+                .applyPolicy(event.cluster().policy(key))
+                .within(event.cluster().retryWindow());
     }
 }

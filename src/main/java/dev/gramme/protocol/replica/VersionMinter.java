@@ -9,6 +9,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 
 /**
@@ -80,11 +81,13 @@ final class VersionMinter {
      * everything stored here, even if the clock of the node that received it is slightly behind. A late put is not: the
      * stored versions may have been written since.
      */
-    long time(PutCommand command, VersionSet before, Now now) {
+    long time(PutCommand command, VersionSet before, EventContext event) {
+        Now now = event.now();
         long requestTime = command.requestTime();
         clock.observe(requestTime, now.wallMillis());
         if (command.options().attempt() instanceof AttemptTimes attempt) {
-            return Math.max(requestTime, 1 + Math.max(command.seenTime(), attempt.latestEarlierTime(before)));
+            long earlierTime = attempt.latestEarlierTime(before, event.cluster().retryWindow());
+            return Math.max(requestTime, 1 + Math.max(command.seenTime(), earlierTime));
         }
         boolean prompt = now.wallMillis() - HybridLogicalClock.millis(requestTime) <= PROMPT_MILLIS;
         return Math.max(requestTime, 1 + Math.max(command.seenTime(), prompt ? before.latestTime() : 0));

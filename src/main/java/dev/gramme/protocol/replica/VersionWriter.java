@@ -74,7 +74,8 @@ final class VersionWriter {
     WriteResult put(PutCommand command, WriteTarget target, PurgeFence fence, EventContext event) {
         boolean isMerged = event.cluster().policy(command.key()) == ConflictPolicy.MERGE;
         if (command.options().copy() == RequestOptions.Copy.REMINDER
-                && (isMerged || retried(command, held(target)) == null)) {
+                && !isMerged
+                && retried(command, held(target)) == null) {
             return new WriteResult.Refused(Failure.LATE_ATTEMPT, "the key has forgotten this write");
         }
         return switch (command.action()) {
@@ -105,8 +106,11 @@ final class VersionWriter {
         NewState made = retried(command, before);
         if (made == null) {
             Optional<Objection> late = Optional.ofNullable(command.options().attempt())
-                    .flatMap(attempt ->
-                            attempt.objection(before, policy, event.now().wallMillis()));
+                    .flatMap(attempt -> attempt.objection(
+                            before,
+                            policy,
+                            event.cluster().retryWindow(),
+                            event.now().wallMillis()));
             if (late.isPresent()) {
                 return new WriteResult.Refused(Failure.LATE_ATTEMPT, late.get().reason());
             }
@@ -126,7 +130,7 @@ final class VersionWriter {
         }
         VersionSet visible = made.state().resolve(policy).unexpired(event.now().wallMillis());
         int siblings = visible.values().size() + (content.tombstone() ? 1 : 0);
-        return written(made, siblings, target, policy, fence, out);
+        return written(made, siblings, target, policy, fence, event);
     }
 
     /**
@@ -145,7 +149,7 @@ final class VersionWriter {
         }
         try {
             NewState changed = documents.change(commands, bucket, before, target.isOwned(), event);
-            return written(changed, /* siblings= */ 1, target, bucket.policy(), fence, event.out());
+            return written(changed, /* siblings= */ 1, target, bucket.policy(), fence, event);
         } catch (RefusedChangeException e) {
             return new WriteResult.Refused(e.failure(), String.valueOf(e.getMessage()));
         }
@@ -172,7 +176,7 @@ final class VersionWriter {
         CausalContext context = renewal.replicaState().context();
         NewState made = new NewState(
                 after, latest.dot(), latest.time(), context, latest.content().expiresMillis());
-        return written(made, siblings, target, policy, fence, event.out());
+        return written(made, siblings, target, policy, fence, event);
     }
 
     /**
@@ -201,10 +205,16 @@ final class VersionWriter {
     }
 
     private WriteResult.Written written(
-            NewState made, int siblings, WriteTarget target, ConflictPolicy policy, PurgeFence fence, Effects out) {
-        WriteId writeId = store(target, made.state(), policy, out);
+            NewState made,
+            int siblings,
+            WriteTarget target,
+            ConflictPolicy policy,
+            PurgeFence fence,
+            EventContext event) {
+        VersionSet state = made.state().within(event.cluster().retryWindow());
+        WriteId writeId = store(target, state, policy, event.out());
         return new WriteResult.Written(
-                writeId, made.state(), made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
+                writeId, state, made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
     }
 
     /** The key after a put that is not written yet. The fields are those of {@link WriteResult.Written}. */
@@ -240,7 +250,7 @@ final class VersionWriter {
         PutCommand dated = minter.withRequestTime(command, bucket, event.now());
         Dot dot = minter.mint(dated, before, owned, event.out());
         Content expiring = content.withExpiry(dated.action().expiresMillis());
-        Version version = new Version(dot, minter.time(dated, before, event.now()), expiring)
+        Version version = new Version(dot, minter.time(dated, before, event), expiring)
                 .withContiguity(command.seen(), before.context());
         VersionSet after = before.put(replaces, version)
                 .rememberingRecent(before, event.now().wallMillis())

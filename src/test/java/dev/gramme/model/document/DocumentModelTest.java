@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -193,7 +194,7 @@ class DocumentModelTest {
             int at = random.nextInt(REPLICAS);
             if (kind == Kind.SLOW && random.nextInt(10) == 0) {
                 log("a day passes");
-                time.wallMillis += 2 * RecentChanges.DAY_MILLIS;
+                time.wallMillis += 2 * RetryWindow.DAY_MILLIS;
             }
             int dice = random.nextInt(10);
             switch (kind == Kind.SPLIT && dice == 4 ? 5 : dice) {

@@ -7,6 +7,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
@@ -16,6 +17,7 @@ final class TestReplica {
     private final long actor;
     private long counter;
     VersionSet state = VersionSet.EMPTY;
+    RetryWindow window = RetryWindow.DEFAULT;
 
     /** The time of all replicas, in milliseconds. Each change takes one. */
     static final class Time {
@@ -80,10 +82,16 @@ final class TestReplica {
         time.wallMillis++;
         Dot dot = new Dot(actor, counter);
         long now = HybridLogicalClock.firstOf(time.wallMillis);
-        Content content = before.with(List.of(new DocumentState.Asked(dot, asked)), seen, now, time.wallMillis)
+        Content content = before.with(List.of(new DocumentState.Asked(dot, asked)), seen, now, window, time.wallMillis)
                 .content();
         CausalContext replaced = before.replacedBy(asked, seen, time.wallMillis);
-        state = state.put(replaced, new Version(dot, now, content));
+        state = state.rememberingResent(before.mergedCopies()).put(replaced, new Version(dot, now, content));
+    }
+
+    /** Carries out a change that another replica may have got before. */
+    void resend(Action asked, CausalContext seen) {
+        change(asked, seen);
+        state = state.rememberingResent(List.of(DocumentState.of(state).entryOf(asked)));
     }
 
     void receive(TestReplica other) {

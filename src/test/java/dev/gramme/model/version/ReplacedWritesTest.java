@@ -50,7 +50,7 @@ class ReplacedWritesTest {
     @Test
     void adding_entries_in_roughly_the_order_of_time_gives_their_union() {
         Random random = new Random(1);
-        long window = ReplacedWrites.REPLACED_WINDOW_MILLIS << HybridLogicalClock.LOGICAL_BITS;
+        long window = RetryWindow.DAY_MILLIS << HybridLogicalClock.LOGICAL_BITS;
         ReplacedWrites writes = ReplacedWrites.NONE;
         long time = 0;
         for (int i = 0; i < 10_000; i++) {
@@ -70,7 +70,7 @@ class ReplacedWritesTest {
                 .reversed());
         Set<Long> keys = new HashSet<>();
         all.removeIf(entry -> !keys.add(entry.keyHash()));
-        long window = ReplacedWrites.REPLACED_WINDOW_MILLIS << HybridLogicalClock.LOGICAL_BITS;
+        long window = RetryWindow.DAY_MILLIS << HybridLogicalClock.LOGICAL_BITS;
         return all.stream()
                 .filter(entry -> Long.compareUnsigned(all.getFirst().time() - entry.time(), window) <= 0)
                 .limit(ReplacedWrites.MAX_REPLACED)
@@ -98,7 +98,7 @@ class ReplacedWritesTest {
 
     @Test
     void entries_much_older_than_the_newest_are_forgotten() {
-        long window = ReplacedWrites.REPLACED_WINDOW_MILLIS << HybridLogicalClock.LOGICAL_BITS;
+        long window = RetryWindow.DAY_MILLIS << HybridLogicalClock.LOGICAL_BITS;
         ReplacedWrites old = ReplacedWrites.NONE.with(entry(1, 5));
         assertEquals(2, old.with(entry(2, 5 + window)).size());
         assertEquals(1, old.with(entry(2, 6 + window)).size());

@@ -15,6 +15,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.compat.FormatDowngrade;
@@ -40,7 +41,7 @@ class FormatOfListsTest {
     private static Version versionAfter(long actor, Action change) {
         Dot dot = new Dot(actor, 1);
         Content document = DocumentState.of(VersionSet.EMPTY)
-                .with(List.of(new DocumentState.Asked(dot, change)), CausalContext.EMPTY, 9, 0)
+                .with(List.of(new DocumentState.Asked(dot, change)), CausalContext.EMPTY, 9, RetryWindow.DEFAULT, 0)
                 .content();
         return new Version(dot, 9, document);
     }

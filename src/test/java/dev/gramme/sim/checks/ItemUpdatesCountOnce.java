@@ -1,19 +1,26 @@
 package dev.gramme.sim.checks;
 
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.item.ItemWrites;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Value;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.clients.ItemClient;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.Forgetting;
+import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.StrongOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Checks that an item of an always-writable table has each acknowledged update of an {@link ItemClient} once in the
@@ -32,17 +39,45 @@ public final class ItemUpdatesCountOnce {
         updates.forEach((key, all) -> {
             Version value = DocumentState.resolve(cluster.mergedState(key), ConflictPolicy.MERGE)
                     .latestValue();
-            Set<String> names = ItemClient.namesIn(
-                    value == null
-                            ? Item.EMPTY
-                            : StoredItems.decode(value.content().value()));
+            Item item = value == null
+                    ? Item.EMPTY
+                    : StoredItems.decode(value.content().value());
+            Set<String> names = new TreeSet<>();
+            if (item.get("tags") instanceof Value.SetOf tags) {
+                tags.elements().forEach(tag -> names.add(tag.text()));
+            }
+            if (!names.isEmpty() && !isCounted(item, names.size(), key, cluster.history())) {
+                findings.add(key + " has counted " + item.get("n") + " for " + names.size() + " updates");
+            }
             for (StrongOperation update : all) {
-                if (names.remove(update.name()) ? !update.mayHaveActed() : update.isDecided()) {
+                boolean isThere = names.remove(update.name());
+                boolean isLost = !isThere && update.isDecided();
+                // An update is acknowledged with a single copy if its node can reach no other.
+                Excuse excuse = isLost ? cluster.history().excuseForLosing(1, 0, Long.MAX_VALUE) : null;
+                if (cluster.history().tally().judges(getClass(), excuse)
+                        && (isLost || (isThere && !update.mayHaveActed()))) {
                     findings.add(key + " contradicts " + update);
                 }
             }
             names.forEach(strange -> findings.add(key + " has " + strange));
         });
         return findings;
+    }
+
+    /** Whether the item has counted this many updates, apart from further copies of those that it had to forget. */
+    private boolean isCounted(Item item, int expected, Key key, History history) {
+        if (ItemWrites.number(expected).equals(item.get("n"))) {
+            return true;
+        }
+        Forgetting forgetting = history.ledger().forgetting();
+        int most = expected;
+        for (StrongOperation update : updates.get(key)) {
+            if (forgetting.excuseForChange(key, update.name(), 4, List.of(), Long.MAX_VALUE) instanceof Excuse excuse) {
+                history.tally().excused(getClass(), excuse);
+                most += forgetting.timesApplied(key, update.name()) - 1;
+            }
+        }
+        return IntStream.rangeClosed(expected, most)
+                .anyMatch(count -> ItemWrites.number(count).equals(item.get("n")));
     }
 }

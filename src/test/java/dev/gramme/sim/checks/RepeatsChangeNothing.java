@@ -10,18 +10,21 @@ import dev.gramme.sim.clients.RestOperation;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.VersionLedger;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a repeated request leaves the same state. Once the cluster has converged, each acknowledged request of
  * the {@linkplain RestClient clients without contexts} is sent again. It must be acknowledged again, and its key must
  * keep the same versions, whatever was written since.
  *
- * <p>This holds as long as nodes remember the idempotency key: see {@link VersionLedger#isRetryRecognised}. Tombstones
- * that were purged, and disks that lost data, take the memory with them.
+ * <p>This holds as long as the key has room for the idempotency key. A purged tombstone takes that memory with it, and
+ * so does the loss of all disks that stored the write.
  */
 public final class RepeatsChangeNothing {
     private static final int MAX_REQUESTS = 60;
@@ -37,25 +40,38 @@ public final class RepeatsChangeNothing {
 
     public List<String> check(List<RestClient> clients) {
         List<String> found = new ArrayList<>();
-        if (cluster.isPurging() || cluster.history().anyDiskLost()) {
-            return found;
-        }
+
         clients.stream()
                 .flatMap(client -> client.acknowledged().stream())
-                .filter(operation -> isRemembered(operation.write()))
+                .filter(operation -> !versionsOf(operation.write()).isEmpty())
+                .filter(operation -> cluster.history().tally().judges(getClass(), excuse(operation.write())))
                 .limit(MAX_REQUESTS)
                 .forEach(operation -> repeat(operation, found));
         return found;
     }
 
-    private boolean isRemembered(Write write) {
-        VersionLedger ledger = cluster.history().ledger();
-        for (VersionLedger.KnownVersion known : ledger.all()) {
-            if (known.write() == write.number()) {
-                return ledger.isRetryRecognised(known);
-            }
+    private List<VersionLedger.KnownVersion> versionsOf(Write write) {
+        return cluster.history().ledger().ofWrite(write.number());
+    }
+
+    private @Nullable Excuse excuse(Write write) {
+        History history = cluster.history();
+        boolean isPurged = versionsOf(write).stream()
+                .anyMatch(known -> history.purgedStates()
+                        .context(write.key())
+                        .covers(known.version().dot()));
+        boolean mayBePurgedNow = cluster.isPurging()
+                && cluster.mergedState(write.key()).values().stream()
+                        .allMatch(value -> value.content().expiresMillis() != 0);
+        boolean isLost = write.attempts().stream()
+                .filter(Write.Attempt::acknowledged)
+                .allMatch(a -> history.excuseForLosing(a.w(), a.invokedNanos(), a.answeredNanos()) != null);
+        if (isPurged || mayBePurgedNow || isLost) {
+            return Excuse.RETRY_FORGOTTEN;
         }
-        return false;
+        return versionsOf(write).stream().anyMatch(history.ledger().forgetting()::isOutOfWindow)
+                ? Excuse.RETRY_WINDOW_OVER
+                : null;
     }
 
     private void repeat(RestOperation operation, List<String> found) {

@@ -35,6 +35,7 @@ final class HedgedWrite {
     private final RequestOptions options;
     private final Handler handler;
     private final WriteDates dates;
+    private int sent;
     private int inFlight;
     private boolean hasEnded;
 
@@ -46,11 +47,12 @@ final class HedgedWrite {
         this.options = options;
         this.handler = handler;
         this.dates = datesIn(cluster);
+        write.markHedged();
     }
 
     /** Whether clients hedge in this simulation. Older programs would ignore the dates. */
     static boolean isUsedIn(SimCluster cluster) {
-        return cluster.random().fork("hedging").chance(0.4)
+        return cluster.random().fork("hedging").chance(cluster.scenario().has(Feature.SHORT_MEMORIES) ? 0.8 : 0.4)
                 && !cluster.history().hasMixedPrograms()
                 && !cluster.scenario().has(Feature.TINY_QUEUES);
     }
@@ -96,7 +98,11 @@ final class HedgedWrite {
             ended(false, then);
             return;
         }
-        NodeProcess process = random.pick(serving);
+        send(random.pick(serving), heldNanos, then);
+    }
+
+    private void send(NodeProcess process, long heldNanos, Consumer<Boolean> then) {
+        boolean isFirst = sent++ == 0;
         RequestOptions dated = options.withAttempt(parse(dates.next(timeline.nowNanos())));
 
         long invoked = timeline.nowNanos();
@@ -117,6 +123,11 @@ final class HedgedWrite {
                                     ahead,
                                     outcome));
                             inFlight--;
+                            boolean needsReminder =
+                                    isFirst && sent > 1 && !hasEnded && outcome instanceof PutOutcome.Written;
+                            if (needsReminder) {
+                                send(process, 0, then);
+                            }
                             ended(outcome instanceof PutOutcome.Written, then);
                         })
                 .run(reply -> timeline.after(heldNanos, () -> {

@@ -11,7 +11,7 @@ import dev.gramme.model.request.RetriedWrite;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.checks.history.HedgesKeepLaterWrites;
@@ -20,6 +20,7 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.CausalPast;
 import dev.gramme.sim.history.Write;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +28,7 @@ import java.util.function.Consumer;
  * writes. The first burst is long enough for the key to forget its beginning.
  */
 public final class HedgingClient {
-    private static final int LONG_BURST = ReplacedWrites.MAX_REPLACED + 8;
+
     private static final int SHORT_BURST = 3;
     private static final long GAP_NANOS = 3 * Timeline.MILLI;
 
@@ -37,6 +38,7 @@ public final class HedgingClient {
     private final Key key;
     private final RequestOptions options;
     private final long endNanos;
+    private final int longBurst;
 
     private HedgingClient(SimCluster cluster, String bucket) {
         this.cluster = cluster;
@@ -49,14 +51,17 @@ public final class HedgingClient {
                                 .withQuorum(random.chance(0.5) ? Quorum.STRICT : Quorum.SLOPPY)
                                 .withTimeoutMillis(700),
                         false);
+        this.longBurst = cluster.limits().retryWindow().replacedWrites() + 8;
         this.endNanos = timeline.nowNanos() + cluster.scenario().faultSeconds() * Timeline.SECOND;
     }
 
     /** Starts the clients of a simulation. They stop when its faults do. */
     public static void begin(SimCluster cluster) {
         if (HedgedWrite.isUsedIn(cluster)) {
-            new HedgingClient(cluster, Bucket.SIBLINGS).rest(LONG_BURST);
-            new HedgingClient(cluster, Bucket.LAST_WRITE_WINS).rest(LONG_BURST);
+            for (String bucket : List.of(Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS)) {
+                HedgingClient client = new HedgingClient(cluster, bucket);
+                client.rest(client.longBurst);
+            }
         }
     }
 
@@ -70,7 +75,7 @@ public final class HedgingClient {
         }
         Write write =
                 cluster.history().write(HedgesKeepLaterWrites.CLIENT, key, random.chance(0.15), CausalPast.NOTHING, 0);
-        boolean isBlind = left == LONG_BURST || random.chance(0.3);
+        boolean isBlind = left == longBurst || random.chance(0.3);
         HedgedWrite.Handler handler = (process, dated, reply) -> {
             PutCommand command = RecordedRequests.command(write, dated);
             if (isBlind) {
@@ -91,21 +96,26 @@ public final class HedgingClient {
             hedged.run(next);
         } else {
             // The first copies of the long burst arrive after its end, and the others must not slow it down.
-            hedged.run(left > LONG_BURST - SHORT_BURST ? 2 * Timeline.SECOND : 0, 0, next);
+            hedged.run(left > longBurst - SHORT_BURST ? 2 * Timeline.SECOND : 0, 0, next);
         }
     }
 
     /** Replaces what a read finds, as the Java client's {@code put} and {@code delete} have the node do. */
     private void replace(NodeProcess process, Write write, PutCommand command, Consumer<PutOutcome> reply) {
         ConflictPolicy policy = Bucket.isLastWriteWins(key) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
+        RetryWindow window = cluster.limits().retryWindow();
         process.get(new GetCommand(key, options), outcome -> {
             if (outcome instanceof GetOutcome.Read read
-                    && RetriedWrite.find(command, read.versions()) == null
+                    && RetriedWrite.find(command, read.versions()) instanceof RetriedWrite retried) {
+                process.renew(
+                        retried.keeping(read, policy),
+                        kept -> reply.accept(retried.outcome(kept, cluster.bucketQuorum())));
+            } else if (outcome instanceof GetOutcome.Read read
                     && command.options()
                             .attempt()
-                            .objection(read.versions(), policy, read.atMillis())
+                            .objection(read.versions(), policy, window, read.atMillis())
                             .isEmpty()) {
-                PutCommand replacing = command.replacing(read.versions());
+                PutCommand replacing = command.replacing(read.versions(), window);
                 write.sees(cluster.history().pastOf(replacing));
                 process.put(replacing, reply);
             } else {

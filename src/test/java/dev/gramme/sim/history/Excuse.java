@@ -22,6 +22,8 @@ public enum Excuse {
     SLOPPY_QUORUM,
     /** A key recognises only its latest resent writes, and a document's network partition must heal in time. */
     MEMORY_EXCEEDED,
+    /** A put of a document rewrites all fields if its node can't reach all that the client has read. */
+    UNINFORMED_WRITE,
     /** A page may omit a strong key whose delete is undecided. */
     UNDECIDED_DELETE,
     /** A result that the key no longer holds is lost if its proposer crashes or times out. */

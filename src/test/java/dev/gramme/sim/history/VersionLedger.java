@@ -6,7 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ActorLine;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
-import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
@@ -59,6 +59,11 @@ public final class VersionLedger {
     private final BitSet lost = new BitSet();
 
     private final List<String> duplicateDots = new ArrayList<>();
+    private final Forgetting forgetting = new Forgetting(this);
+
+    public Forgetting forgetting() {
+        return forgetting;
+    }
 
     /** Records that a node minted this dot. */
     public void recordMinted(NodeId node, Dot dot, long nowNanos) {
@@ -98,7 +103,7 @@ public final class VersionLedger {
         byKey.computeIfAbsent(version.key(), key -> new ArrayList<>()).add(version);
     }
 
-    private List<KnownVersion> ofWrite(int write) {
+    public List<KnownVersion> ofWrite(int write) {
         return byWrite.getOrDefault(write, List.of());
     }
 
@@ -160,7 +165,7 @@ public final class VersionLedger {
      * can have been replaced since its first version: the siblings of that one, which a single write may replace
      * together, and the versions of the key that were made later.
      */
-    public boolean isRetryRecognised(KnownVersion version) {
+    boolean isRetryRecognised(KnownVersion version) {
         KnownVersion first = version;
         for (KnownVersion other : ofWrite(version.write())) {
             if (other.atNanos() < first.atNanos()) {
@@ -171,7 +176,7 @@ public final class VersionLedger {
         long later = byKey.get(version.key()).stream()
                 .filter(m -> m.atNanos() >= since)
                 .count();
-        return first.siblings() + later <= ReplacedWrites.MAX_REPLACED / 2;
+        return first.siblings() + later <= RetryWindow.DEFAULT.replacedWrites() / 2;
     }
 
     public Iterable<KnownVersion> all() {

@@ -49,6 +49,7 @@ public final class Write {
     private final boolean delete;
     private CausalPast seen;
     private boolean isSent;
+    private boolean isHedged;
     private final int ttlSeconds;
     private final List<Attempt> attempts = new ArrayList<>();
     private final List<ExpiryRenewal> renewals = new ArrayList<>();
@@ -116,6 +117,15 @@ public final class Write {
     /** Returns the attempts in the order in which they ended. */
     public List<Attempt> attempts() {
         return attempts;
+    }
+
+    public void markHedged() {
+        isHedged = true;
+    }
+
+    /** Returns how many attempts did not tell the nodes that they repeat an earlier one. */
+    public int independentAttempts() {
+        return isHedged ? 1 : attempts.size();
     }
 
     public void addRenewal(ExpiryRenewal renewal) {

@@ -15,6 +15,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -106,7 +107,12 @@ class ExportFromBackupTest {
         directory = directory.resolve("of-its-own");
         Action change = Change.put(Bytes.utf8("{\"visits\": 1}")).asPatch(Bytes.EMPTY);
         Content document = DocumentState.of(VersionSet.EMPTY)
-                .with(List.of(new DocumentState.Asked(new Dot(1, 1), change)), CausalContext.EMPTY, 1, 0)
+                .with(
+                        List.of(new DocumentState.Asked(new Dot(1, 1), change)),
+                        CausalContext.EMPTY,
+                        1,
+                        RetryWindow.DEFAULT,
+                        0)
                 .content();
         try (FakeBackupNode node = new FakeBackupNode(2, 10)) {
             node.put("ann", document);

@@ -88,6 +88,9 @@ final class Race {
             if (answers.get(0).status() < 500) {
                 hedging.measured(routing.kind(), wokenNanos - done.sentNanos);
             }
+            if (inFlight.isEmpty() && needsReminder(done)) {
+                sender.apply(done.node);
+            }
             return inFlight.isEmpty()
                     ? completedFuture(ended)
                     : isDecisive(answers).thenCompose(wins -> wins ? wonBy(done) : await(waitNanos));
@@ -131,7 +134,7 @@ final class Race {
                         });
             }
         }
-        if (routing.copies() == Routing.Copies.DATED && winner.isFirst) {
+        if (isFirstOfDatedWrite(winner)) {
             remindUnlessAnswered(winner);
         }
         return end("another node has answered first");
@@ -147,6 +150,21 @@ final class Race {
                 .thenApply(answers -> answers.get(0).status() < 300)
                 .completeOnTimeout(false, delayNanos, TimeUnit.NANOSECONDS)
                 .thenCompose(isStored -> isStored ? winner.answers : sender.apply(winner.node));
+    }
+
+    private boolean isFirstOfDatedWrite(Copy copy) {
+        return copy.isFirst
+                && (routing.copies() == Routing.Copies.DATED || routing.copies() == Routing.Copies.DATED_WITH_RESULT);
+    }
+
+    /** Whether the first copy has won after a hedge that may be stored has ended without an outcome. */
+    private boolean needsReminder(Copy last) {
+        return ended.size() > 1
+                && isFirstOfDatedWrite(last)
+                && last.answers.join().stream().allMatch(routing::isDecidedBy)
+                && ended.stream()
+                        .map(answers -> answers.get(0).status())
+                        .anyMatch(status -> status == 0 || status >= 500);
     }
 
     private CompletableFuture<List<List<Answer>>> end(String reason) {

@@ -14,6 +14,7 @@ import dev.gramme.model.request.RetriedWrite;
 import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.VectorClocks;
@@ -113,7 +114,8 @@ final class ConditionalWrite {
                     .map(kept -> KvReplies.of(retried.outcome(kept, w), command, uri, contexts, done));
         }
         if (command.options().attempt() instanceof AttemptTimes attempt) {
-            attempt.objection(read.versions(), policy, read.atMillis()).ifPresent(ConditionalWrite::refuseLate);
+            attempt.objection(read.versions(), policy, RetryWindow.DEFAULT, read.atMillis())
+                    .ifPresent(ConditionalWrite::refuseLate);
         }
         conditions.check(read.visible().values());
         return write.apply(withSeen(command, read.versions()));
@@ -134,7 +136,9 @@ final class ConditionalWrite {
         CausalContext seen = isContextExact(command)
                 ? command.seen()
                 : command.seen().join(read.versions().context());
-        return write.apply(command.laterThan(read.versions()).withSeen(seen).withFound(read));
+        return write.apply(command.laterThan(read.versions(), RetryWindow.DEFAULT)
+                .withSeen(seen)
+                .withFound(read));
     }
 
     /**
@@ -146,7 +150,9 @@ final class ConditionalWrite {
      * Nothing then shows that the client has seen the other versions, so they must survive.
      */
     private PutCommand withSeen(PutCommand command, VersionSet versions) {
-        return isContextExact(command) ? command.laterThan(versions) : command.replacing(versions);
+        return isContextExact(command)
+                ? command.laterThan(versions, RetryWindow.DEFAULT)
+                : command.replacing(versions, RetryWindow.DEFAULT);
     }
 
     private boolean isContextExact(PutCommand command) {

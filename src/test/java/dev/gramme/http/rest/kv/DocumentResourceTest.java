@@ -18,6 +18,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
@@ -304,7 +305,12 @@ class DocumentResourceTest {
                 dot,
                 time,
                 DocumentState.of(VersionSet.EMPTY)
-                        .with(List.of(new DocumentState.Asked(dot, change)), CausalContext.EMPTY, time, 0)
+                        .with(
+                                List.of(new DocumentState.Asked(dot, change)),
+                                CausalContext.EMPTY,
+                                time,
+                                RetryWindow.DEFAULT,
+                                0)
                         .content());
     }
 

@@ -21,6 +21,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ class HedgedWritesTest {
         three.lost = flight -> false;
         written(c, three.command(KEY, CausalContext.EMPTY, "later"));
 
-        written(c, second.replacing(three.held(c, KEY)));
+        written(c, second.replacing(three.held(c, KEY), RetryWindow.DEFAULT));
 
         assertThat(values()).containsExactly("later");
     }

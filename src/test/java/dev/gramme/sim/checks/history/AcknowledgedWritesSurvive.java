@@ -76,7 +76,7 @@ public final class AcknowledgedWritesSurvive implements Checker {
         return excuse(attempt, history) == null;
     }
 
-    private static @Nullable Excuse excuse(Write write, History history) {
+    static @Nullable Excuse excuse(Write write, History history) {
         return isBinding(write, history)
                 ? null
                 : excuse(

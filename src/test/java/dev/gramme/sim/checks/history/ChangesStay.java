@@ -2,6 +2,7 @@ package dev.gramme.sim.checks.history;
 
 import dev.gramme.sim.history.DocumentChange;
 import dev.gramme.sim.history.Documents;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
@@ -21,7 +22,12 @@ public final class ChangesStay implements Checker {
         for (Documents.Shown shown : history.documents().shown()) {
             for (DocumentChange change :
                     history.documents().changesOf(shown.read().key())) {
-                if (mustShow(shown.read(), change, history)) {
+                if (shown.read().isFinal()
+                        && change.write().acknowledged()
+                        && AcknowledgedWritesSurvive.excuse(change.write(), history) instanceof Excuse lost) {
+                    history.tally().excused(getClass(), lost);
+                } else if (mustShow(shown.read(), change, history)) {
+                    history.tally().judged(getClass());
                     change.added().stream()
                             .filter(item -> !shown.content().items().contains(item))
                             .filter(item -> !isRemoved(item, change, shown.read(), history))

@@ -1,10 +1,16 @@
 package dev.gramme.sim.checks.history;
 
+import dev.gramme.sim.history.DocumentChange;
 import dev.gramme.sim.history.Documents;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Read;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.LongStream;
 
 /**
  * Checks that each read of a document counts each increment exactly once: {@code count} is the sum of what the changes
@@ -14,8 +20,7 @@ import java.util.List;
  * <p>Reads are skipped if a client has written back a count whose increments its node could not reach ({@link
  * Documents#recordPartlyKnown}).
  *
- * <p>A retried change is recognised while the document remembers it. That is at least a minute, and longer than any
- * client retries, unless a document has more than 16,384 changes in that time.
+ * <p>The count may be off by the amounts of {@link RepeatedChanges}, and by nothing else.
  */
 public final class CountersAreExact implements Checker {
     @Override
@@ -25,17 +30,36 @@ public final class CountersAreExact implements Checker {
             if (shown.content().changes().stream()
                     .mapToObj(history.documents()::change)
                     .anyMatch(history.documents()::isPartlyKnown)) {
+                history.tally().excused(getClass(), Excuse.UNINFORMED_WRITE);
                 continue;
             }
+            history.tally().judged(getClass());
             long expected = shown.content().changes().stream()
                     .mapToLong(number -> history.documents().change(number).amount())
                     .sum();
-            if (shown.content().count() != expected) {
+            if (shown.content().count() != expected
+                    && !excusedErrors(shown.read(), history)
+                            .contains(shown.content().count() - expected)) {
                 found.add(shown.read().describe() + " has the count "
                         + shown.content().count() + ", but its changes "
                         + shown.content().changes() + " have added " + expected);
             }
         }
         return found;
+    }
+
+    private Set<Long> excusedErrors(Read read, History history) {
+        Set<Long> errors = new HashSet<>(Set.of(0L));
+        for (DocumentChange change : history.documents().changesOf(read.key())) {
+            if (change.amount() > 0 && RepeatedChanges.excuses(getClass(), change, read, history)) {
+                int copies = history.ledger()
+                        .forgetting()
+                        .timesApplied(read.key(), change.write().name());
+                for (long before : List.copyOf(errors)) {
+                    LongStream.range(-1, copies).forEach(times -> errors.add(before + times * change.amount()));
+                }
+            }
+        }
+        return errors;
     }
 }

@@ -27,13 +27,15 @@ public final class DeletedValuesStayDeleted implements Checker {
                 continue;
             }
             for (FinalState finalState : finalStates) {
-                if (finalState.key().equals(delete.key()) && AcknowledgedWritesSurvive.isBinding(delete, history)) {
+                if (finalState.key().equals(delete.key())
+                        && history.tally().judges(getClass(), AcknowledgedWritesSurvive.excuse(delete, history))) {
                     check(delete, finalState.merged().siblings(), true, finalState.describe(history), history, found);
                 }
             }
             for (Read read : history.reads()) {
                 if (read.outcome() instanceof GetOutcome.Read answer
                         && StrictReadsSeeWrites.mustSee(read, delete, history)) {
+                    history.tally().judged(getClass());
                     String where = read.describe();
                     check(delete, answer.versions().siblings(), false, where, history, found);
                 }
@@ -46,7 +48,7 @@ public final class DeletedValuesStayDeleted implements Checker {
             Write delete, List<Version> siblings, boolean byWrites, String where, History history, List<String> found) {
         for (Version sibling : siblings) {
             VersionLedger.KnownVersion known = history.ledger().require(sibling.dot());
-            if (hadSeen(known, delete, byWrites && history.ledger().isRetryRecognised(known), history.ledger())) {
+            if (hadSeen(known, delete, byWrites, history)) {
                 found.add("a deleted value returned: " + known + ", deleted by the acknowledged " + delete + ": "
                         + where);
             }
@@ -57,10 +59,11 @@ public final class DeletedValuesStayDeleted implements Checker {
      * Returns whether the writer of the delete had seen this version. In last-write-wins buckets only the version
      * itself counts: a retry through a second coordinator makes a later version, which rightly wins.
      */
-    private static boolean hadSeen(
-            VersionLedger.KnownVersion known, Write delete, boolean byWrites, VersionLedger ledger) {
-        return !byWrites || Bucket.isLastWriteWins(delete.key())
-                ? delete.seen().versions().get(known.number())
-                : ledger.isProvablySeen(known, delete.seen());
+    private static boolean hadSeen(VersionLedger.KnownVersion known, Write delete, boolean byWrites, History history) {
+        return delete.seen().versions().get(known.number())
+                || (byWrites
+                        && !Bucket.isLastWriteWins(delete.key())
+                        && SiblingsAreConcurrent.hasSeenTwin(
+                                DeletedValuesStayDeleted.class, known, delete.seen(), history));
     }
 }

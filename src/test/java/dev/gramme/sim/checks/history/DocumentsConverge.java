@@ -41,6 +41,7 @@ public final class DocumentsConverge implements Checker {
             long expired = answer.replicaState().siblings().stream()
                     .filter(sibling -> sibling.content().isExpired(answer.atMillis()))
                     .count();
+            history.tally().judged(getClass());
             String before = first.putIfAbsent(new Moment(read.key(), expired), shown);
             if (before != null && !before.equals(shown)) {
                 found.add(read.describe() + " shows " + shown + ", and another node " + before);

@@ -29,11 +29,18 @@ public final class RemovedElementsStayAway implements Checker {
                     .filter(change -> ChangesStay.mustShow(shown.read(), change, history))
                     .toList();
             for (String item : shown.content().items()) {
-                if (history.documents().changesOf(shown.read().key()).stream()
+                history.tally().judged(getClass());
+                List<DocumentChange> adds = history
+                        .documents()
+                        .changesOf(shown.read().key())
+                        .stream()
                         .filter(change -> change.added().contains(item)
                                 || (change.kept().contains(item)
                                         && history.documents().isPartlyKnown(change)))
-                        .allMatch(add -> isGone(item, add, removals, shown.read()))) {
+                        .toList();
+                if (adds.stream().allMatch(add -> isGone(item, add, removals, shown.read()))
+                        && adds.stream()
+                                .noneMatch(add -> RepeatedChanges.excuses(getClass(), add, shown.read(), history))) {
                     found.add(shown.read().describe() + " shows '" + item + "' again, which was removed: "
                             + shown.content());
                 }

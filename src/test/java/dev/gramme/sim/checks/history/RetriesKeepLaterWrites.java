@@ -2,28 +2,28 @@ package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Version;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.VersionLedger;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks last-write-wins buckets: the retry of an acknowledged write never beats a write that was acknowledged after
  * it. Clients retry such a write when the first answer gets lost.
  *
  * <p>This holds for retries that reach the node that made the first version, while that node remembers the idempotency
- * key ({@link VersionLedger#isRetryRecognised}) and no disk has lost data. A node that has not heard of the write
- * carries the retry out as a new write with a new time.
+ * key and has lost no data. A node that has not heard of the write carries the retry out as a new write with a new
+ * time.
  */
 public final class RetriesKeepLaterWrites implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
-        if (history.anyDiskLost() || history.maxUnforcedNanos() > 0) {
-            return found;
-        }
+
         for (FinalState finalState : finalStates) {
             if (finalState.lastWriteWins()) {
                 finalState.merged().siblings().forEach(last -> check(last, finalState, history, found));
@@ -34,9 +34,7 @@ public final class RetriesKeepLaterWrites implements Checker {
 
     private static void check(Version last, FinalState finalState, History history, List<String> found) {
         Write retried = history.writeOf(last);
-        if (!history.ledger().isRetryRecognised(history.ledger().require(last.dot()))) {
-            return;
-        }
+        history.tally().judged(RetriesKeepLaterWrites.class);
         for (Write write : history.writes()) {
             if (write != retried
                     && write.key().equals(finalState.key())
@@ -56,11 +54,19 @@ public final class RetriesKeepLaterWrites implements Checker {
                 .filter(Write.Attempt::acknowledged)
                 .filter(first ->
                         version(first, history).dot().actor() == last.dot().actor())
-                .anyMatch(first -> write.attempts().stream()
+                .filter(first -> write.attempts().stream()
                         .anyMatch(later -> later.acknowledged()
                                 && later.invokedNanos() > first.answeredNanos()
                                 && version(later, history).isLaterThan(version(first, history))
-                                && last.isLaterThan(version(later, history))));
+                                && last.isLaterThan(version(later, history))))
+                .anyMatch(first -> history.tally().judges(RetriesKeepLaterWrites.class, excuse(first, last, history)));
+    }
+
+    private static @Nullable Excuse excuse(Write.Attempt first, Version last, History history) {
+        VersionLedger.KnownVersion retry = history.ledger().require(last.dot());
+        return history.excuseForMissing(1, first.invokedNanos(), first.answeredNanos(), retry.atNanos()) != null
+                ? Excuse.RETRY_FORGOTTEN
+                : history.ledger().forgetting().excuseForRetry(version(first, history), retry);
     }
 
     private static Version version(Write.Attempt attempt, History history) {

@@ -4,9 +4,11 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.history.CausalPast;
 import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.Forgetting;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.VersionLedger;
+import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -21,9 +23,8 @@ import java.util.TreeMap;
  * seen all. Reads are checked by single versions, because a replica may still have a retry's version and not know yet
  * that the write was replaced.
  *
- * <p>Two exceptions remain. Nodes remember only the newest idempotency keys of a key ({@link
- * VersionLedger#isRetryRecognised}). And if all nodes lose a version that a client has seen, they can't recognise its
- * retry ({@link VersionLedger#isProvablySeen}).
+ * <p>A version is excused if its key had no room to remember the write, or if all nodes have lost the version that the
+ * client saw: see {@link Forgetting}.
  */
 public final class SiblingsAreConcurrent implements Checker {
     @Override
@@ -50,20 +51,27 @@ public final class SiblingsAreConcurrent implements Checker {
         SortedMap<Integer, Version> twins = new TreeMap<>();
         for (Version sibling : siblings) {
             VersionLedger.KnownVersion known = history.ledger().require(sibling.dot());
+            history.tally().judged(SiblingsAreConcurrent.class);
             Version twin = twins.put(known.write(), sibling);
             if (twin != null) {
                 found.add("one write is its own sibling, as " + twin.dot() + " and " + sibling.dot() + ": " + where);
             }
             for (Version other : siblings) {
                 CausalPast seen = history.writeOf(other).seen();
-                boolean isSeen = byWrites && history.ledger().isRetryRecognised(known)
-                        ? history.ledger().isProvablySeen(known, seen)
-                        : seen.versions().get(known.number());
-                if (isSeen) {
+                if (seen.versions().get(known.number())
+                        || (byWrites && hasSeenTwin(SiblingsAreConcurrent.class, known, seen, history))) {
                     found.add("not concurrent: the writer of " + history.writeOf(other) + " had seen " + known
                             + ", but both are siblings: " + where);
                 }
             }
         }
+    }
+
+    /** Whether a writer with this past has replaced another version of the same write, and nothing excuses this one. */
+    static boolean hasSeenTwin(Class<?> checker, VersionLedger.KnownVersion known, CausalPast seen, History history) {
+        Write write = history.writes().get(known.write());
+        return history.ledger().ofWrite(known.write()).stream()
+                        .anyMatch(twin -> seen.versions().get(twin.number()))
+                && history.tally().judges(checker, history.ledger().forgetting().excuseForSibling(known, write, seen));
     }
 }

@@ -1,0 +1,156 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.ReplacedWrite;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes {@linkplain ResentChanges resent changes} act once, although a document has forgotten one of their copies. The
+ * result is the one that {@link Document#merge} reaches with a complete log, so replicas that meet the copies early and
+ * late agree on which one counts. What is forgotten can be inferred:
+ *
+ * <ul>
+ *   <li>If a document has seen a copy and lacks one of its parts, that part was removed.
+ *   <li>All copies have added the same amounts, so it is enough that one of them is still recent.
+ * </ul>
+ */
+final class LateCopies {
+    private static final LateCopies NONE = new LateCopies(List.of(), List.of());
+
+    /** The dots of each change, in order. */
+    private final List<List<Dot>> changes;
+    /** The documents as they were before the merge or change. */
+    private final List<Document> sources;
+
+    private LateCopies(List<List<Dot>> changes, List<Document> sources) {
+        this.changes = changes;
+        this.sources = sources;
+    }
+
+    /** @param log the union of the sources' logs */
+    static LateCopies of(ResentChanges resent, RecentChanges log, Document... sources) {
+        List<List<ReplacedWrite>> repeated = resent.repeatedIn(log);
+        if (repeated.isEmpty()) {
+            return NONE;
+        }
+        List<List<Dot>> changes = repeated.stream()
+                .map(copies -> copies.stream()
+                        .map(ReplacedWrite::dot)
+                        .filter(dot -> Stream.of(sources)
+                                .anyMatch(source -> source.context().covers(dot)))
+                        .toList())
+                .filter(dots -> dots.size() > 1 && dots.stream().anyMatch(log.forgotten()::covers))
+                .toList();
+        return new LateCopies(changes, List.of(sources));
+    }
+
+    List<List<Dot>> changes() {
+        return changes;
+    }
+
+    /** Returns those of the repeated changes that are not handled here. */
+    List<List<Dot>> others(List<List<Dot>> repeated) {
+        return changes.isEmpty()
+                ? repeated
+                : repeated.stream()
+                        .filter(dots -> changes.stream().noneMatch(late -> late.containsAll(dots)))
+                        .toList();
+    }
+
+    /** Returns a client's context with all copies of the changes of which it has read one. */
+    CausalContext completing(CausalContext seen) {
+        CausalContext all = seen;
+        for (List<Dot> dots : changes) {
+            all = dots.stream().anyMatch(seen::covers) ? all.withDots(dots) : all;
+        }
+        return all;
+    }
+
+    /** Returns the document with the parts and increments of each change once. */
+    Document joined(Document document) {
+        if (changes.isEmpty()) {
+            return document;
+        }
+        List<Tally> tallies = new ArrayList<>(document.tallies());
+        for (List<Dot> dots : changes) {
+            Map<String, BigDecimal> amounts = amountsOf(dots);
+            Dot counted = dots.stream()
+                    .filter(dot -> amounts.keySet().stream().anyMatch(path -> isReset(dot, path, tallies)))
+                    .findFirst()
+                    .orElse(hasUnknownCopy(dots) ? null : dots.getFirst());
+            countOnly(counted, dots, tallies);
+        }
+        boolean isKnownToAll = changes.stream()
+                .flatMap(List::stream)
+                .allMatch(dot ->
+                        sources.stream().allMatch(source -> source.context().covers(dot)));
+        List<Part> parts = isKnownToAll ? document.parts() : new LateParts(changes, sources, document).joined();
+        return new Document(document.context(), parts, tallies, document.changes());
+    }
+
+    /** Returns the document with the numbers that a client has read before it could see all copies. */
+    Document countedAsIn(CausalContext seen, Document document) {
+        if (changes.isEmpty()) {
+            return document;
+        }
+        List<Tally> tallies = new ArrayList<>(document.tallies());
+        for (List<Dot> dots : changes) {
+            if (!dots.stream().allMatch(seen::covers)) {
+                dots.stream().filter(seen::covers).findFirst().ifPresent(read -> countOnly(read, dots, tallies));
+            }
+        }
+        return new Document(document.context(), document.parts(), tallies, document.changes());
+    }
+
+    /** Returns what the change has added to each number, by its path. */
+    private Map<String, BigDecimal> amountsOf(List<Dot> dots) {
+        Map<String, BigDecimal> amounts = new TreeMap<>();
+        for (Document source : sources) {
+            for (Tally tally : source.tallies()) {
+                for (Dot dot : dots) {
+                    BigDecimal recent = tally.amountOf(dot);
+                    amounts.computeIfAbsent(
+                            tally.path(), path -> recent != null ? recent : tally.repeatedAmountOf(dot));
+                }
+            }
+        }
+        return amounts;
+    }
+
+    private static boolean isReset(Dot dot, String path, List<Tally> tallies) {
+        return tallies.stream().noneMatch(tally -> tally.path().equals(path) && tally.spans(dot));
+    }
+
+    /** Whether a source counts none of the copies that it has, in favour of a further one that is forgotten. */
+    private boolean hasUnknownCopy(List<Dot> dots) {
+        return sources.stream().anyMatch(source -> {
+            List<Dot> held = dots.stream().filter(source.context()::covers).toList();
+            return !held.isEmpty()
+                    && held.stream()
+                            .allMatch(dot ->
+                                    source.tallies().stream().anyMatch(tally -> tally.repeatedAmountOf(dot) != null));
+        });
+    }
+
+    private void countOnly(@Nullable Dot counted, List<Dot> dots, List<Tally> tallies) {
+        Map<String, BigDecimal> amounts = amountsOf(dots);
+        for (Dot dot : dots) {
+            tallies.replaceAll(tally -> {
+                BigDecimal amount = amounts.get(tally.path());
+                if (amount == null || !tally.spans(dot)) {
+                    return tally;
+                }
+                return dot.equals(counted)
+                        ? tally.withoutRepeated(dot.counter())
+                        : tally.withRepeated(dot.counter(), amount);
+            });
+        }
+    }
+}

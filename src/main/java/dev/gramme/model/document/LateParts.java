@@ -1,0 +1,147 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.Dot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does for the parts of {@link LateCopies} what {@link RepeatedParts} does while the log is complete: a part goes if a
+ * document that has only another copy has removed it there, and of equal parts that are left, the first stays.
+ */
+final class LateParts {
+    private final Map<Dot, List<Dot>> copies = new HashMap<>();
+    private final List<Source> sources;
+    private final Source merged;
+
+    /** A document with its parts by their fields, and by their {@linkplain RepeatedParts#place places}. */
+    private record Source(Document document, Map<String, List<Part>> byPath, Map<Leaf, List<Part>> byPlace) {
+        static Source of(Document document) {
+            return new Source(
+                    document,
+                    document.parts().stream()
+                            .collect(Collectors.groupingBy(part -> part.leaf().path())),
+                    document.parts().stream().collect(Collectors.groupingBy(part -> RepeatedParts.place(part.leaf()))));
+        }
+
+        /** Returns the parts of the leaf's field, apart from other elements. An array may be a value or elements. */
+        Stream<Part> rivalsOf(Leaf leaf) {
+            return switch (leaf.kind()) {
+                case VALUE -> byPath.getOrDefault(leaf.path(), List.of()).stream();
+                case ELEMENT -> Stream.concat(inPlaceOf(leaf), inPlaceOf(Leaf.value(leaf.path(), "")));
+                case APPENDED -> inPlaceOf(leaf);
+            };
+        }
+
+        Stream<Part> inPlaceOf(Leaf leaf) {
+            return byPlace.getOrDefault(RepeatedParts.place(leaf), List.of()).stream();
+        }
+    }
+
+    /** @param removals empty if the source has forgotten them */
+    private record Removed(Source source, List<Removal> removals) {}
+
+    LateParts(List<List<Dot>> changes, List<Document> sources, Document merged) {
+        changes.forEach(dots -> dots.forEach(dot -> copies.put(dot, dots)));
+        this.sources = sources.stream().map(Source::of).toList();
+        this.merged = Source.of(merged);
+    }
+
+    List<Part> joined() {
+        Map<Part, Removed> removed = new HashMap<>();
+        Set<Leaf> staying = new HashSet<>();
+        for (Part part : merged.document.parts()) {
+            if (part.isLive()) {
+                sources.forEach(source -> removed.computeIfAbsent(part, each -> removalIn(source, part)));
+                if (!removed.containsKey(part)) {
+                    staying.add(part.leaf());
+                }
+            }
+        }
+        List<Part> parts = new ArrayList<>(merged.document.parts().size());
+        for (Part part : merged.document.parts()) {
+            Removed gone = removed.get(part);
+            if (gone == null || standsInFor(part, gone.source, staying)) {
+                parts.add(part);
+            } else if (!gone.removals.isEmpty()) {
+                parts.add(part.merge(new Part(part.leaf(), part.written(), gone.removals)));
+            }
+        }
+        return withoutDuplicates(parts);
+    }
+
+    /** Returns null unless the source knows the part's change only by other copies, and has removed their part. */
+    private @Nullable Removed removalIn(Source source, Part part) {
+        List<Dot> dots = copies.get(part.written().dot());
+        if (dots == null || source.document.context().covers(part.written().dot())) {
+            return null;
+        }
+        List<Part> twins = source.rivalsOf(part.leaf())
+                .filter(other -> dots.contains(other.written().dot()))
+                .toList();
+        if (twins.stream().anyMatch(Part::isLive)) {
+            return null;
+        }
+        List<Removal> removals = twins.stream()
+                .flatMap(twin -> twin.removals().stream())
+                .filter(removal -> !dots.contains(removal.by().dot()))
+                .distinct()
+                .toList();
+        boolean isForgotten = dots.stream().anyMatch(source.document.changes().forgotten()::covers);
+        return removals.isEmpty() && !isForgotten ? null : new Removed(source, removals);
+    }
+
+    /**
+     * Whether the part has taken the place of something that the source shows, so that the field would be lost without
+     * it. An {@link UninformedWrite} rewrites fields that the other copy has left alone, and two resent changes may have
+     * replaced each other in opposite orders.
+     */
+    private boolean standsInFor(Part part, Source source, Set<Leaf> staying) {
+        if (part.leaf().isAppended()) {
+            return false;
+        }
+        return source.rivalsOf(part.leaf())
+                        .anyMatch(shown ->
+                                shown.isLive() && !staying.contains(shown.leaf()) && mayHaveReplaced(part, shown))
+                || merged.document.tallies().stream()
+                        .filter(tally -> tally.path().equals(part.leaf().path()))
+                        .anyMatch(tally -> source.document.tallies().stream()
+                                .anyMatch(shown -> tally.hasResetSomeOf(
+                                        shown, part.written().dot())));
+    }
+
+    /** The removal itself may be forgotten, or may have hit another copy of the rival. */
+    private boolean mayHaveReplaced(Part part, Part rival) {
+        return rival.written().compareTo(part.written()) < 0
+                || merged.inPlaceOf(rival.leaf())
+                        .anyMatch(other -> other.isRemovedBy(part.written())
+                                && other.leaf().equals(rival.leaf().trace()));
+    }
+
+    private List<Part> withoutDuplicates(List<Part> parts) {
+        Map<Part.Id, Part> first = new HashMap<>();
+        for (Part part : parts) {
+            if (sharedId(part) instanceof Part.Id id) {
+                first.merge(id, part, BinaryOperator.minBy(RepeatedParts.FIRST_COPY));
+            }
+        }
+        parts.replaceAll(part -> {
+            Part kept = sharedId(part) instanceof Part.Id id ? first.getOrDefault(id, part) : part;
+            return kept.equals(part) ? part : part.removedBy(kept.written());
+        });
+        return parts;
+    }
+
+    /** Returns the id that the live copies of a part share; null for any other part. */
+    private Part.@Nullable Id sharedId(Part part) {
+        List<Dot> dots = copies.get(part.written().dot());
+        return dots == null || !part.isLive() ? null : new Part.Id(part.leaf(), dots.getFirst());
+    }
+}

@@ -1,0 +1,79 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.ResentWrites;
+import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.VersionSet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of a document that were sent to a second coordinator, as the key's {@link ResentWrites} name them. They
+ * outlive the document's {@link RecentChanges}, so a copy that a silent node has stored is recognised whenever it turns
+ * up. Immutable.
+ *
+ * @param copies each with the dot and time of one copy, and the digest of the change
+ */
+record ResentChanges(List<ReplacedWrite> copies) {
+    static final ResentChanges NONE = new ResentChanges(List.of());
+
+    private record ChangeId(long keyHash, int digest) {}
+
+    /** Leaves out changes from more than a day before the latest, because their idempotency keys may be reused. */
+    static ResentChanges of(VersionSet state) {
+        if (!state.hasResentWrites()) {
+            return NONE;
+        }
+        long oldestTime = state.latestTime() - HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS);
+        return new ResentChanges(state.replaced().resent().entries().stream()
+                .map(ResentWrites.Entry::write)
+                .filter(copy -> copy.time() >= oldestTime)
+                .toList());
+    }
+
+    RecentChanges.@Nullable Found find(long keyHash) {
+        for (ReplacedWrite copy : copies) {
+            if (copy.keyHash() == keyHash) {
+                return new RecentChanges.Found(new Stamp(copy.dot(), copy.time()), (short) copy.valueDigest());
+            }
+        }
+        return null;
+    }
+
+    /** Returns the copies of each resent change that has several, here or in the log, in the order of their dots. */
+    List<List<ReplacedWrite>> repeatedIn(RecentChanges log) {
+        if (copies.isEmpty()) {
+            return List.of();
+        }
+        Map<ChangeId, SortedMap<Dot, ReplacedWrite>> byChange = new LinkedHashMap<>();
+        for (ReplacedWrite copy : withCopiesIn(log)) {
+            byChange.computeIfAbsent(new ChangeId(copy.keyHash(), copy.valueDigest()), id -> new TreeMap<>())
+                    .put(copy.dot(), copy);
+        }
+        return byChange.values().stream()
+                .filter(byDot -> byDot.size() > 1)
+                .map(byDot -> List.copyOf(byDot.values()))
+                .toList();
+    }
+
+    private List<ReplacedWrite> withCopiesIn(RecentChanges log) {
+        long[] keys = copies.stream().mapToLong(ReplacedWrite::keyHash).sorted().toArray();
+        List<ReplacedWrite> all = new ArrayList<>(copies);
+        for (RecentChanges.Group group : log.groups()) {
+            for (int i = 0; i < group.size(); i++) {
+                if (Arrays.binarySearch(keys, group.keyHashes()[i]) >= 0) {
+                    all.add(group.entry(i));
+                }
+            }
+        }
+        return all;
+    }
+}

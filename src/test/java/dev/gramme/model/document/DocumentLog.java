@@ -1,0 +1,21 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.Version;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What one version of a document remembers, for the simulator's checkers. */
+public record DocumentLog(CausalContext context, CausalContext forgotten, List<ReplacedWrite> recent) {
+    public static DocumentLog of(Version version) {
+        Document document = DocumentState.documentOf(version);
+        List<ReplacedWrite> recent = new ArrayList<>();
+        for (RecentChanges.Group group : document.changes().groups()) {
+            for (int i = 0; i < group.size(); i++) {
+                recent.add(group.entry(i));
+            }
+        }
+        return new DocumentLog(document.context(), document.changes().forgotten(), recent);
+    }
+}

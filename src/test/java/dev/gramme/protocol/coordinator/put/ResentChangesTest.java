@@ -1,0 +1,190 @@
+package dev.gramme.protocol.coordinator.put;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.document.Change;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.item.ItemCall;
+import dev.gramme.model.item.ItemStep;
+import dev.gramme.model.item.ItemWrite;
+import dev.gramme.model.item.ItemWrite.Returned;
+import dev.gramme.model.item.ItemWrites;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Views;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.RetryWindow;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.compat.FormatDowngrade;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An owner stores a change of a document and falls silent, while the document forgets the copy of another owner. */
+class ResentChangesTest {
+    private static final Key KEY = Key.of("b", "k");
+    private static final RetryWindow TWO_ENTRIES = new RetryWindow(15_000, 5_000, 4_000, 128, 2, 2);
+
+    private final MiniCluster four = new MiniCluster(
+            4, 4, 3, PlaneSettings.withRetryWindow(PlaneSettings.defaults(new NodeId("n"), 1), TWO_ENTRIES));
+    private final NodeId first = four.owners(KEY).getFirst();
+    private final NodeId second = four.owners(KEY).get(1);
+    private final NodeId third = four.owners(KEY).getLast();
+    private final NodeId entry = four.nonOwner(KEY);
+    private final PutCommand deposit = increment("deposit", 100);
+
+    @BeforeEach
+    void createDocument() {
+        four.bucket(KEY.bucket(), ConflictPolicy.MERGE);
+        introduceMembers(Map.of());
+        four.put(entry, increment("usual", 0));
+    }
+
+    private void introduceMembers(Map<NodeId, Integer> olderFormats) {
+        SortedMap<NodeId, Long> bootIds = new TreeMap<>();
+        four.ids.forEach(id -> bootIds.put(id, 1L));
+        ClusterView view = four.view();
+        four.ids.forEach(id -> four.setView(
+                id, Views.of(view.topology(), view.liveness(), new TreeSet<>(), new TreeMap<>(olderFormats), bootIds)));
+    }
+
+    private static PutCommand increment(String idempotencyKey, int amount) {
+        Change change = Change.patch(Bytes.utf8("{\"increment\":{\"/n\":" + amount + "}}"));
+        return new PutCommand(
+                KEY, CausalContext.EMPTY, 0, change.asPatch(Bytes.utf8(idempotencyKey)), RequestOptions.DEFAULT);
+    }
+
+    private PutCommand depositAs(RequestOptions.Copy copy) {
+        return deposit.withOptions(deposit.options().withCopy(copy));
+    }
+
+    private void silence(NodeId node) {
+        four.lost = flight -> flight.from().equals(node)
+                || (flight.to().equals(node) && !(flight.message() instanceof Message.CoordinatePut));
+    }
+
+    private void addThreeWithout(NodeId silent) {
+        four.lost = flight -> flight.from().equals(silent) || flight.to().equals(silent);
+        four.publish(silent, Liveness.DOWN);
+        for (int i = 0; i < 3; i++) {
+            four.put(third, increment("later " + i, 1));
+        }
+    }
+
+    private List<String> readWith(NodeId silent) {
+        assertThat(DocumentState.remembers(four.held(silent, KEY), deposit.action()))
+                .isTrue();
+        four.lost = flight -> false;
+        four.heal();
+        return MiniCluster.texts(
+                ((GetOutcome.Read) four.get(third, KEY, MiniCluster.options(3, 0, true, 500))).visible());
+    }
+
+    @Test
+    void a_change_that_a_node_has_hedged_counts_once() {
+        silence(first);
+        four.send(entry, deposit);
+        four.pass(50);
+        addThreeWithout(first);
+        assertThat(readWith(first)).containsExactly("{\"n\":103}");
+    }
+
+    @Test
+    void a_deleted_document_does_not_come_back() {
+        silence(first);
+        four.send(entry, deposit);
+        four.pass(50);
+        addThreeWithout(first);
+        four.put(
+                third,
+                new PutCommand(KEY, four.held(third, KEY).context(), 0, Content.delete(), RequestOptions.DEFAULT));
+        assertThat(readWith(first)).isEmpty();
+    }
+
+    @Test
+    void the_winner_is_reminded_of_a_hedge_that_stays_silent() {
+        List<Message> replies = new ArrayList<>();
+        silence(second);
+        four.lost = four.lost.or(
+                flight -> flight.message() instanceof Message.CoordinatePutReply && replies.add(flight.message()));
+        four.send(entry, deposit);
+        four.pass(20);
+        four.deliver(first, entry, replies.getFirst());
+        four.pass(20);
+        addThreeWithout(second);
+        assertThat(readWith(second)).containsExactly("{\"n\":103}");
+    }
+
+    @Test
+    void a_first_copy_that_is_delivered_late_does_nothing() {
+        four.put(second, depositAs(RequestOptions.Copy.FURTHER));
+        addThreeWithout(entry);
+        four.put(first, deposit);
+        assertThat(readWith(first)).containsExactly("{\"n\":103}");
+    }
+
+    @Test
+    void an_item_that_is_sent_again_for_a_smaller_quorum_is_remembered() {
+        ItemWrite add = ItemWrites.of(
+                ItemWrites.ALWAYS_WRITABLE, "ADD n :n", "", Returned.NONE, Map.of("n", ItemWrites.number(1)));
+        Key item = Key.of(KEY.bucket(), "item");
+        ItemStep.Get read = (ItemStep.Get) new ItemCall(item, add, Bytes.utf8("call"), false).begin(false);
+        ItemStep.Put write = (ItemStep.Put) read.then().apply(four.get(entry, item));
+        ItemStep.Put again = (ItemStep.Put) write.then().apply(new PutOutcome.Indeterminate(1, 2, "no answer"));
+        four.put(entry, again.command());
+
+        assertThat(four.held(four.owners(item).getFirst(), item).hasResentWrites())
+                .isTrue();
+        Message forwarded = new Message.CoordinatePut(1, again.command(), PurgeFence.NONE, 1);
+        assertThat(MessageCodec.formatOf(FormatDowngrade.of(forwarded, Formats.HEDGED_WRITES - 1)))
+                .isLessThan(Formats.HEDGED_WRITES);
+    }
+
+    @Test
+    void a_reminder_changes_no_document() {
+        assertThat(four.put(first, depositAs(RequestOptions.Copy.REMINDER)))
+                .extracting("failure")
+                .isEqualTo(Failure.LATE_ATTEMPT);
+    }
+
+    @Test
+    void nothing_is_remembered_while_a_member_would_merge_differently() {
+        introduceMembers(Map.of(entry, Formats.RESENT_CHANGES - 1));
+        four.put(second, depositAs(RequestOptions.Copy.FURTHER));
+        assertThat(four.held(second, KEY).hasResentWrites()).isFalse();
+    }
+
+    @Test
+    void all_owners_keep_as_many_entries_as_the_window_says() {
+        Key key = Key.of("plain", "k");
+        NodeId owner = four.owners(key).getFirst();
+        for (int i = 0; i < 5; i++) {
+            PutCommand put = four.command(key, four.held(owner, key).context(), "v");
+            four.put(owner, put.withOptions(put.options().withCopy(RequestOptions.Copy.FURTHER)));
+        }
+        for (NodeId each : four.owners(key)) {
+            assertThat(four.held(each, key).replaced().size()).isEqualTo(2);
+            assertThat(four.held(each, key).replaced().resent().entries()).hasSize(2);
+        }
+    }
+}

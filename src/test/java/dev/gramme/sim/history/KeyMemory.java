@@ -1,0 +1,121 @@
+package dev.gramme.sim.history;
+
+import dev.gramme.model.document.DocumentLog;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.ResentWrites;
+import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What the replicas of one key could still remember of its writes under the seed's limits, going by the states that
+ * they have stored. {@link Forgetting} decides from that which write may have acted twice.
+ */
+final class KeyMemory {
+    /**
+     * A version, as its coordinator stored it.
+     *
+     * @param forgottenTime up to which some replica had pushed out replaced writes by then
+     * @param hadOlderMembers whether some node took a member for too old to keep resent writes
+     */
+    record Birth(Version version, ResentWrites resent, long atNanos, long forgottenTime, boolean hadOlderMembers) {
+        boolean isResent(Dot copy) {
+            return resent.entries().stream()
+                    .anyMatch(entry -> entry.write().dot().equals(copy));
+        }
+    }
+
+    /** A node holds a version, and knows that another version of the same write was replaced. */
+    private record Meeting(NodeId node, Dot held, Dot replaced) {}
+
+    private final Map<Dot, Birth> births = new LinkedHashMap<>();
+    private final Map<Bytes, List<Birth>> byIdempotencyKey = new HashMap<>();
+    private final Map<Dot, DocumentLog> logs = new HashMap<>();
+    private final Set<Meeting> meetings = new HashSet<>();
+    private final Map<Dot, Long> forgottenAtMeeting = new HashMap<>();
+    /** By simulated time: the hybrid logical time before which some replica had no room for resent writes. */
+    private final NavigableMap<Long, Long> evictions = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
+
+    private long forgottenTime;
+
+    void stored(NodeId node, VersionSet state, RetryWindow window, long nowNanos, BooleanSupplier hasOlderMembers) {
+        long dayAgo = state.latestTime() - HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS);
+        forgottenTime =
+                Math.max(forgottenTime, Math.max(dayAgo, state.replaced().forgottenTime(window)));
+        ResentWrites resent = state.replaced().resent();
+        int oldest = resent.entries().size() - window.replacedWrites();
+        long evictedTime = Math.max(
+                dayAgo, oldest < 0 ? 0 : resent.entries().get(oldest).write().time());
+        if (evictedTime > evictions.lastEntry().getValue()) {
+            evictions.put(nowNanos, evictedTime);
+        }
+        for (Version sibling : state.siblings()) {
+            if (!births.containsKey(sibling.dot())) {
+                add(new Birth(sibling, resent, nowNanos, forgottenTime, hasOlderMembers.getAsBoolean()));
+            }
+            for (Birth twin : versionsOf(sibling.content().idempotencyKey())) {
+                Dot dot = twin.version.dot();
+                if (state.context().covers(dot)
+                        && state.siblings().stream()
+                                .noneMatch(held -> held.dot().equals(dot))
+                        && meetings.add(new Meeting(node, sibling.dot(), dot))) {
+                    forgottenAtMeeting.put(sibling.dot(), forgottenTime);
+                }
+            }
+        }
+    }
+
+    private void add(Birth birth) {
+        births.put(birth.version.dot(), birth);
+        Bytes idempotencyKey = birth.version.content().idempotencyKey();
+        if (!idempotencyKey.isEmpty()) {
+            byIdempotencyKey
+                    .computeIfAbsent(idempotencyKey, first -> new ArrayList<>(1))
+                    .add(birth);
+        }
+    }
+
+    Collection<Birth> births() {
+        return births.values();
+    }
+
+    Birth birthOf(Dot version) {
+        return Objects.requireNonNull(births.get(version));
+    }
+
+    List<Birth> versionsOf(Bytes idempotencyKey) {
+        return byIdempotencyKey.getOrDefault(idempotencyKey, List.of());
+    }
+
+    DocumentLog logOf(Birth birth) {
+        return logs.computeIfAbsent(birth.version.dot(), dot -> DocumentLog.of(birth.version));
+    }
+
+    long forgottenTime() {
+        return forgottenTime;
+    }
+
+    /** Returns the {@link #forgottenTime} of the moment when the last node could have dropped this version. */
+    long forgottenTimeFor(Dot version) {
+        return forgottenAtMeeting.getOrDefault(version, forgottenTime);
+    }
+
+    boolean mayHaveEvicted(long resentTime, long untilNanos) {
+        return resentTime <= evictions.floorEntry(untilNanos).getValue();
+    }
+}
