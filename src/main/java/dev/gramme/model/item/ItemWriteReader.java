@@ -14,6 +14,7 @@ import dev.gramme.model.table.TableIndex;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -25,6 +26,8 @@ import java.util.function.Supplier;
  * table of the result has only its keys and indexes.
  */
 final class ItemWriteReader {
+    private static final int SHOWN_BYTES = 3;
+
     private final ByteReader in;
     private final List<String> names = new ArrayList<>();
     private final List<Value> values = new ArrayList<>();
@@ -37,6 +40,14 @@ final class ItemWriteReader {
         return new ItemWriteReader(bytes).write();
     }
 
+    /** Reads only the end of an encoded write. */
+    static boolean returnsItem(Bytes bytes) {
+        ItemWrite.Shown shown = new ItemWriteReader(
+                        Bytes.of(Arrays.copyOfRange(bytes.array(), bytes.size() - SHOWN_BYTES, bytes.size())))
+                .shown();
+        return shown.returned() != ItemWrite.Returned.NONE || shown.onFailure();
+    }
+
     private ItemWrite write() {
         return new ItemWrite(
                 new Table("", key(), list(in, this::index), JsonNodeFactory.instance.objectNode()),
@@ -44,7 +55,11 @@ final class ItemWriteReader {
                 in.flag("delete"),
                 in.flag("update") ? new Update(list(in, this::action), in.flag("expression")) : null,
                 in.flag("condition") ? condition() : null,
-                new ItemWrite.Shown(constant(ItemWrite.Returned.values()), in.flag("on failure"), in.flag("capacity")));
+                shown());
+    }
+
+    private ItemWrite.Shown shown() {
+        return new ItemWrite.Shown(constant(ItemWrite.Returned.values()), in.flag("on failure"), in.flag("capacity"));
     }
 
     private KeySchema key() {

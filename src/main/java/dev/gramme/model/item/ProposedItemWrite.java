@@ -66,6 +66,11 @@ public record ProposedItemWrite(Content content, Bytes result, boolean isWorthRe
         return item == null ? null : ItemResult.repeated(write, item).encode();
     }
 
+    /** Whether the action asks for attributes of the item, if it succeeds or if its condition fails. */
+    public static boolean returnsItem(Action action) {
+        return action instanceof Action.ItemChange change && ItemWriteReader.returnsItem(change.write());
+    }
+
     /** Whether the change is a DeleteItem. */
     public static boolean deletes(Action.ItemChange change) {
         return ItemWriteReader.decode(change.write()).isDelete();

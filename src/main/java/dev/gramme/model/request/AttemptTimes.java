@@ -35,9 +35,6 @@ public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMill
     /** Each member's time is within two seconds of the median. */
     private static final long MAX_SKEW_MILLIS = 4_000;
 
-    /** A strong key remembers every request for 15 s, by the clocks of its proposers. */
-    private static final long STRONG_MEMORY_MILLIS = 15_000 - MAX_SKEW_MILLIS;
-
     /** Changes of a busy document wait for each other, and a document remembers thousands of them. */
     private static final long DOCUMENT_GRACE_MILLIS = 250;
 
@@ -117,11 +114,6 @@ public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMill
         return isSinceFirst(forgottenTime)
                 ? Objection.of(FORGOTTEN)
                 : objectionAt(nowMillis, deadlineMillis + DOCUMENT_GRACE_MILLIS);
-    }
-
-    /** Whether a strong key may have forgotten another copy. Until then it needs none of the other rules. */
-    public boolean isLateForStrongKey(long nowMillis) {
-        return nowMillis - firstMillis > STRONG_MEMORY_MILLIS;
     }
 
     private Optional<Objection> objectionAt(long nowMillis, long endMillis) {

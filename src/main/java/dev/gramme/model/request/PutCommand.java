@@ -3,6 +3,7 @@ package dev.gramme.model.request;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -60,6 +61,14 @@ public record PutCommand(
     /** Returns the command with its timeout shortened by the time that the request has already taken. */
     public PutCommand after(long nanos) {
         return withTimeoutMillis(options.after(nanos).timeoutMillis());
+    }
+
+    /** Returns when the client first sent the command, if it says so, and otherwise when the first node received it. */
+    public long dateMillis() {
+        long receivedMillis = HybridLogicalClock.millis(requestTime);
+        return options.attempt() instanceof AttemptTimes attempt
+                ? Math.min(attempt.firstMillis(), receivedMillis)
+                : receivedMillis;
     }
 
     public PutCommand within(Reservation other) {

@@ -5,7 +5,7 @@ package dev.gramme.model.version;
  * {@link #DEFAULT}; the simulator shrinks the limits, equally on all nodes, so that keys forget within a run.
  *
  * @param strongMillis a strong key remembers every request for this long
- * @param freshMillis a node sends a strong write to further proposers for this long
+ * @param freshMillis a strong write of up to this age is never too late, also for a proposer of an older version
  * @param skewMillis the largest difference between the times of two members
  * @param strongRequests a strong key remembers this many requests for a day
  * @param replacedWrites a key with siblings or last-write-wins remembers this many replaced writes for a day
@@ -28,5 +28,15 @@ public record RetryWindow(
         if (strongMillis <= freshMillis + skewMillis) {
             throw new IllegalArgumentException("a strong key's memory must exceed the skew plus the fresh time");
         }
+    }
+
+    /** Strong keys date their requests in whole seconds. */
+    public int strongSeconds() {
+        return Math.ceilDiv(strongMillis, 1_000);
+    }
+
+    /** After a pause this long, a strong key may forget a write that waited in a socket, and so looks fresh. */
+    public int longPauseMillis() {
+        return strongMillis - freshMillis;
     }
 }

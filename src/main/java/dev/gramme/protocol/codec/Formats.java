@@ -178,6 +178,9 @@ public final class Formats {
     /** No new message, but documents with resent changes, which older versions would merge differently. */
     public static final int RESENT_CHANGES = 17;
 
+    /** No new message: such proposers count the age of a strong write from its date. */
+    public static final int DATED_STRONG_WRITES = 17;
+
     /** The digest of a state, as the answer to a get. */
     public static final int DIGEST_READS = 16;
 

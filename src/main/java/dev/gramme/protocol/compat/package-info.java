@@ -5,6 +5,7 @@
  * <ul>
  *   <li>{@link FormatDowngrade} leaves out of a message what its receiver would not understand, where that is safe.
  *   <li>{@link OlderCatalogue} presents the catalogue as versions before format 14 compare and exchange it.
+ *   <li>{@link OlderProposers} keeps late strong writes from versions before format 17.
  *   <li>{@link OlderProvenance} stands in for the provenance that versions before format 16 do not send.
  * </ul>
  *

@@ -13,13 +13,6 @@ import org.jspecify.annotations.Nullable;
  * quorum. The package {@code strong} implements the port and explains the protocol.
  */
 public interface Proposer {
-    /**
-     * A key remembers its recent requests, so that one which reaches two proposers is applied once, but a busy key
-     * forgets them soon. For this long a node may send a strong write to further proposers, and a proposer may apply
-     * one without checking whether the key could have forgotten an earlier copy. Twice this time must be well below the
-     * time for which a busy key remembers its requests, or a write could be applied twice.
-     */
-    int FRESH_MILLIS = 5_000;
 
     /** Reads the key here if this node is an owner that can, and otherwise sends the read to the key's proposer. */
     void get(GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context);

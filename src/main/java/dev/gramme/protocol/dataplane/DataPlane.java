@@ -256,7 +256,7 @@ public final class DataPlane {
             out = new PlaneEffects(loop, ids, parts.writeWaiters, parts.reads);
             effects = out;
         }
-        parts.staleRequestGuard.beginEvent(now.nanos());
+        parts.staleRequestGuard.beginEvent(now.nanos(), clusterState.retryWindow());
         parts.replica.eventBegins();
         clusterState = after(event, clusterState);
         parts.notices.eventBegins(bringsPartition(event));

@@ -6,7 +6,9 @@ import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 
 /**
@@ -33,13 +35,11 @@ public final class StaleRequestGuard {
     static final long RECOVERY_NANOS = 500_000_000;
 
     /**
-     * A strong key remembers its recent writes, so that it applies a retried one only once. After a pause of this
-     * length, a write that waited here may have been retried through another node and forgotten since. A busy node can
-     * need more than {@link #RECOVERY_NANOS} to accept and read its clients' connections, so it refuses such writes for
-     * longer.
+     * A strong key remembers its recent writes, so that it applies a retried one only once. After a
+     * {@linkplain RetryWindow#longPauseMillis long pause}, a write that waited in a socket, where it has no date yet,
+     * may have been retried through another node and forgotten. A busy node can need more than {@link #RECOVERY_NANOS}
+     * to accept and read its clients' connections, so it refuses such writes for this long.
      */
-    private static final long LONG_PAUSE_NANOS = 10_000_000_000L;
-
     private static final long LONG_RECOVERY_NANOS = 3_000_000_000L;
 
     /** The writes that are refused, in ascending order of strictness, on which {@link #alsoRefuse} relies. */
@@ -58,14 +58,14 @@ public final class StaleRequestGuard {
     private long strongRecoveredNanos;
 
     /** Must be called with the time of each event. */
-    void beginEvent(long nowNanos) {
+    void beginEvent(long nowNanos, RetryWindow window) {
         if (!started) {
             started = true;
             recoveredNanos = nowNanos;
             strongRecoveredNanos = nowNanos;
         } else if (nowNanos - lastNanos >= PAUSE_NANOS) {
             recoveredNanos = nowNanos + RECOVERY_NANOS;
-            if (nowNanos - lastNanos >= LONG_PAUSE_NANOS) {
+            if (nowNanos - lastNanos >= window.longPauseMillis() * EventContext.NANOS_PER_MILLI) {
                 strongRecoveredNanos = nowNanos + LONG_RECOVERY_NANOS;
             }
         }

@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
@@ -50,6 +51,10 @@ final class VersionMinter {
         long arrival = clock.tickAfter(command.seenTime(), now.wallMillis());
         long time =
                 command.options().attempt() instanceof AttemptTimes attempt ? attempt.requestTime(arrival) : arrival;
+        if (bucket.policy() == ConflictPolicy.STRONG) {
+            // A strong write's age counts from this time, so it must not run ahead as the hybrid clock can.
+            time = Math.min(time, HybridLogicalClock.firstOf(now.wallMillis() + 1) - 1);
+        }
         long asked = command.action().expiresMillis();
         long expires = asked != 0
                 ? asked

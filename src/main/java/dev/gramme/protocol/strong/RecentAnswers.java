@@ -4,13 +4,20 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
+import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The results that a strong key keeps for retries, where it can't derive them from its current value. An example is the
  * old item that a DynamoDB delete has returned. It keeps the latest {@value #MAX_BYTES} bytes. Each request drops those
- * that are older than {@value RecentRequests#ALL_SECONDS} seconds.
+ * that are older than {@link RetryWindow#strongMillis}.
+ *
+ * <p>An answer for which there is no room leaves a <em>fingerprint</em>, by which its proposer finds it among its
+ * {@link ProposedAnswers}. That is stored as an empty answer to no request, which older versions carry along.
  *
  * <p>The key also stores its {@link RecentRequests}, in rows of 16 bytes: the hash of an idempotency key (8), a time
  * (4), and 4 further bytes. The answers are stored in front of those rows, and disguised as such. They are encoded one
@@ -20,6 +27,7 @@ import java.util.List;
 final class RecentAnswers {
     static final int MAX_BYTES = 4_096;
 
+    private static final int MAX_FINGERPRINTS = Round.MAX_COMMANDS;
     private static final int ROW_BYTES = 16;
     private static final int ROW_CONTENT_BYTES = 12;
 
@@ -30,12 +38,20 @@ final class RecentAnswers {
      * @param keyHash of the request's idempotency key
      * @param seconds when the request was carried out, since the epoch
      */
-    private record Answer(long keyHash, int seconds, Bytes bytes) {}
+    private record Answer(long keyHash, int seconds, Bytes bytes) {
+        Answer asFingerprint() {
+            return new Answer(fingerprint(keyHash, bytes), seconds, Bytes.EMPTY);
+        }
+    }
 
     /** The oldest comes first. */
     private final List<Answer> answers = new ArrayList<>();
 
-    RecentAnswers(byte[] encoded, int rows) {
+    private final List<Answer> fingerprints = new ArrayList<>();
+    private final RetryWindow window;
+
+    RecentAnswers(byte[] encoded, int rows, RetryWindow window) {
+        this.window = window;
         ByteWriter content = new ByteWriter(rows * ROW_CONTENT_BYTES);
         for (int at = 0; at < rows * ROW_BYTES; at += ROW_BYTES) {
             content.raw(encoded, at, Long.BYTES).raw(encoded, at + ROW_CONTENT_BYTES, Integer.BYTES);
@@ -44,7 +60,8 @@ final class RecentAnswers {
         try {
             // The rest is padding.
             while (in.remaining() >= ROW_CONTENT_BYTES) {
-                answers.add(new Answer(in.int64("hash"), in.int32("time"), in.bytes("answer")));
+                Answer answer = new Answer(in.int64("hash"), in.int32("time"), in.bytes("answer"));
+                (answer.bytes.isEmpty() ? fingerprints : answers).add(answer);
             }
         } catch (MalformedException alteredByFault) {
             // The key stays usable: its requests still act once.
@@ -63,11 +80,21 @@ final class RecentAnswers {
     }
 
     boolean isEmpty() {
-        return answers.isEmpty();
+        return answers.isEmpty() && fingerprints.isEmpty();
+    }
+
+    private static long fingerprint(long keyHash, Bytes answer) {
+        return Hashes.mix(keyHash) ^ Hashes.fnv(answer);
     }
 
     /** Returns empty bytes if there is no answer. */
-    Bytes of(long keyHash) {
+    Bytes of(long keyHash, ProposedAnswers proposed) {
+        for (Bytes candidate : proposed.all()) {
+            long wanted = fingerprint(keyHash, candidate);
+            if (fingerprints.stream().anyMatch(each -> each.keyHash == wanted)) {
+                return candidate;
+            }
+        }
         return answers.stream()
                 .filter(answer -> answer.keyHash == keyHash)
                 .map(Answer::bytes)
@@ -75,24 +102,44 @@ final class RecentAnswers {
                 .orElse(Bytes.EMPTY);
     }
 
-    void add(long keyHash, int nowSeconds, Bytes bytes) {
-        answers.removeIf(
-                old -> old.keyHash == keyHash || Math.abs(nowSeconds - old.seconds) > RecentRequests.ALL_SECONDS);
-        if (!bytes.isEmpty() && HEAD_BYTES + bytes.size() <= MAX_BYTES) {
-            answers.add(new Answer(keyHash, nowSeconds, bytes));
-            int size = answers.stream()
-                    .mapToInt(each -> HEAD_BYTES + each.bytes.size())
-                    .sum();
-            while (size > MAX_BYTES) {
-                size -= HEAD_BYTES + answers.removeFirst().bytes.size();
+    /** @param kept what to store of {@code whole}, if there is room */
+    void add(long keyHash, int nowSeconds, Bytes whole, Bytes kept) {
+        Predicate<Answer> isOver =
+                old -> old.keyHash == keyHash || Math.abs(nowSeconds - old.seconds) > window.strongSeconds();
+        answers.removeIf(isOver);
+        fingerprints.removeIf(isOver);
+        boolean fits = HEAD_BYTES + kept.size() <= MAX_BYTES;
+        if (fits && !kept.isEmpty()) {
+            answers.add(new Answer(keyHash, nowSeconds, kept));
+        }
+        if (!fits || kept.size() < whole.size()) {
+            fingerprints.add(new Answer(keyHash, nowSeconds, whole).asFingerprint());
+        }
+    }
+
+    /** Drops the oldest answers and fingerprints for which there is no room. */
+    void trim(boolean leavesFingerprints) {
+        int size = 0;
+        for (Answer answer : answers) {
+            size += HEAD_BYTES + answer.bytes.size();
+        }
+        while (size > MAX_BYTES) {
+            Answer oldest = answers.removeFirst();
+            size -= HEAD_BYTES + oldest.bytes.size();
+            if (leavesFingerprints) {
+                fingerprints.add(oldest.asFingerprint());
             }
+        }
+        while (fingerprints.size() > MAX_FINGERPRINTS) {
+            fingerprints.removeFirst();
         }
     }
 
     ByteWriter encode() {
         ByteWriter content = new ByteWriter(256);
-        answers.forEach(
-                answer -> content.int64(answer.keyHash).int32(answer.seconds).bytes(answer.bytes));
+        Stream.concat(fingerprints.stream(), answers.stream())
+                .forEach(answer ->
+                        content.int64(answer.keyHash).int32(answer.seconds).bytes(answer.bytes));
         while (content.size() % ROW_CONTENT_BYTES != 0) {
             content.u8(0);
         }

@@ -3,10 +3,12 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -20,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * The requests that a strong key has carried out or refused lately, by their idempotency keys. They are part of the
  * state on which the key's replicas agree, so a retry has no second effect, whichever replica carries it out.
  *
- * <p>A key remembers every request for {@value #ALL_SECONDS} seconds, and its last {@value #LASTING} for a day. It
- * takes no further requests rather than forget one early.
+ * <p>A key remembers every request for some seconds, and its latest ones for a day ({@link RetryWindow}). It takes no
+ * further requests rather than forget one early.
  *
  * <p>Each entry has 16 bytes: the hash of the idempotency key (8), the time in seconds since the epoch (4), a digest of
  * the request (3), and its result (1). The oldest entry comes first. In front of all entries are the
@@ -32,11 +34,10 @@ import org.jspecify.annotations.Nullable;
  * keep it without understanding it.
  */
 final class RecentRequests {
-    static final int ALL_SECONDS = 15;
-    static final int LASTING = 128;
+
     static final int MAX_REQUESTS = 65_536;
 
-    private static final int LASTING_SECONDS = 86_400;
+    private static final long DAY_SECONDS = RetryWindow.DAY_MILLIS / 1_000;
     private static final int ENTRY_BYTES = 16;
     private static final int DIGEST_MASK = 0xFFFFFF;
     /** The last byte of a transaction's entry. */
@@ -57,17 +58,21 @@ final class RecentRequests {
 
     private ByteWriter entries;
     private final RecentAnswers answers;
+    private final RetryWindow window;
     private final int nowSeconds;
 
     /** Takes over the entries that must still be remembered. */
-    RecentRequests(Bytes encoded, long wallMillis) {
+    RecentRequests(Bytes encoded, RetryWindow window, long wallMillis) {
+        this.window = window;
         this.nowSeconds = (int) (wallMillis / 1_000);
         byte[] all = encoded.array();
         int size = all.length / ENTRY_BYTES;
         int first = RecentAnswers.rowsIn(all);
-        this.answers = new RecentAnswers(all, first);
-        // Skip the expired entries: the last LASTING ones expire after a day, and all before them after ALL_SECONDS.
-        while (first < size && ageSeconds(all, first) > (size - first > LASTING ? ALL_SECONDS : LASTING_SECONDS)) {
+        this.answers = new RecentAnswers(all, first, window);
+        // Skip the expired entries.
+        while (first < size
+                && ageSeconds(all, first)
+                        > (size - first > window.strongRequests() ? window.strongSeconds() : DAY_SECONDS)) {
             first++;
         }
         int keptBytes = (size - first) * ENTRY_BYTES;
@@ -83,9 +88,10 @@ final class RecentRequests {
                 nowSeconds - new ByteReader(all, index * ENTRY_BYTES + Long.BYTES, Integer.BYTES).int32("time"));
     }
 
-    /** Whether a request of the last day may have been dropped. */
-    boolean mayHaveForgotten() {
-        return entries.size() >= LASTING * ENTRY_BYTES;
+    /** Whether a request of this age may have been dropped, by a proposer whose clock is ahead. */
+    boolean mayHaveForgotten(long ageMillis) {
+        boolean isBusy = entries.size() >= window.strongRequests() * ENTRY_BYTES;
+        return ageMillis + window.skewMillis() > (isBusy ? window.strongMillis() : RetryWindow.DAY_MILLIS);
     }
 
     boolean isFull() {
@@ -97,7 +103,7 @@ final class RecentRequests {
      * the very same request, so a client may try again with another condition.
      */
     @Nullable
-    Earlier find(PutCommand command) {
+    Earlier find(PutCommand command, ProposedAnswers proposed) {
         long keyHash = ReplacedWrite.hash(command.action().idempotencyKey());
         ByteReader in = new ByteReader(entries.array(), 0, entries.size());
         Earlier found = null;
@@ -108,16 +114,22 @@ final class RecentRequests {
             if (hash == keyHash) {
                 Result result = Result.values()[Math.min(rest & 0xFF, Result.CHANGE_REFUSED.ordinal())];
                 boolean isSame = rest >>> Byte.SIZE == digest(command, result);
-                found = isSame || result == Result.DONE ? new Earlier(result, isSame, answers.of(hash)) : found;
+                found = isSame || result == Result.DONE
+                        ? new Earlier(result, isSame, answers.of(hash, proposed))
+                        : found;
             }
         }
         return found;
     }
 
-    /** @param answer empty if a retry needs none */
-    void add(PutCommand command, Result result, Bytes answer) {
+    /**
+     * @param answer empty if a retry needs none
+     * @param kept the part of the answer that is worth its room in the state
+     */
+    void add(PutCommand command, Result result, Bytes answer, Bytes kept) {
         long keyHash = ReplacedWrite.hash(command.action().idempotencyKey());
-        answers.add(keyHash, nowSeconds, answer);
+        answers.add(keyHash, nowSeconds, answer, kept);
+        answers.trim(/* leavesFingerprints= */ command.action() instanceof Action.ItemChange);
         entries.int64(keyHash).int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
     }
 
@@ -133,10 +145,10 @@ final class RecentRequests {
     }
 
     /** Returns the writes among encoded requests, however old they are by now. */
-    static WriteHistory historyOf(Bytes encoded) {
+    static WriteHistory historyOf(Bytes encoded, RetryWindow window) {
         int start = RecentAnswers.rowsIn(encoded.array()) * ENTRY_BYTES;
         ByteReader in = new ByteReader(encoded.array(), start, encoded.size() - start);
-        boolean mayHaveForgotten = in.remaining() >= LASTING * ENTRY_BYTES;
+        boolean mayHaveForgotten = in.remaining() >= window.strongRequests() * ENTRY_BYTES;
         List<WriteHistory.Write> writes = new ArrayList<>();
         long committedTime = 0;
         long oldestSeconds = Long.MAX_VALUE;

@@ -41,23 +41,32 @@ final class RepeatedWrite {
     }
 
     /**
-     * Returns what the key should remember of a successful put or patch: its expiry, or a client that has lost a lease
+     * Returns the answer of a successful put or patch: its expiry, or a client that has lost a lease
      * would think that it still has time, and then any document that it returns. Every change of the proposer repeats
      * the writes in flight, whose clients would otherwise not learn which number they have drawn from a counter.
      */
-    static Bytes answerToRemember(PutCommand command, Content written) {
-        boolean keepsDocument = ((Preconditions) command.mode()).returnsValue()
+    static Bytes answerOf(PutCommand command, Content written) {
+        boolean hasDocument = ((Preconditions) command.mode()).returnsValue()
                 && command.action() instanceof Action.Patch patch
-                && !PlainDocument.isRenewal(patch)
-                && written.value().size() <= MAX_DOCUMENT_BYTES;
-        if (!keepsDocument && command.action().expiresMillis() == 0) {
+                && !PlainDocument.isRenewal(patch);
+        if (!hasDocument && command.action().expiresMillis() == 0) {
             return Bytes.EMPTY;
         }
         ByteWriter answer = new ByteWriter(Long.BYTES).int64(written.expiresMillis());
-        return (keepsDocument
+        return (hasDocument
                         ? answer.raw(written.value().array(), 0, written.value().size())
                         : answer)
                 .toBytes();
+    }
+
+    /** Returns the part of such an answer that the key stores. */
+    static Bytes keptOf(Bytes answer, PutCommand command) {
+        if (answer.size() <= Long.BYTES + MAX_DOCUMENT_BYTES) {
+            return answer;
+        }
+        return command.action().expiresMillis() == 0
+                ? Bytes.EMPTY
+                : Bytes.of(Arrays.copyOf(answer.array(), Long.BYTES));
     }
 
     PutOutcome outcome() {
@@ -94,7 +103,7 @@ final class RepeatedWrite {
                 preconditions.returnsValue() && !content.value().isEmpty());
     }
 
-    /** Decodes {@link #answerToRemember}. The value is empty unless it was kept. */
+    /** Decodes {@link #answerOf}. The value is empty unless it was kept. */
     private Content rememberedContent() {
         Bytes answer = earlier.answer();
         if (answer.size() < Long.BYTES) {

@@ -5,6 +5,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.nio.ByteBuffer;
@@ -65,9 +66,9 @@ public final class RestoredVersions {
      *
      * @param requests the encoded requests of the current state
      */
-    static boolean follows(VersionSet backup, Version current, Bytes requests) {
-        WriteHistory there = RecentRequests.historyOf(Register.of(backup).requests());
-        WriteHistory here = RecentRequests.historyOf(requests);
+    static boolean follows(VersionSet backup, Version current, Bytes requests, RetryWindow window) {
+        WriteHistory there = RecentRequests.historyOf(Register.of(backup).requests(), window);
+        WriteHistory here = RecentRequests.historyOf(requests, window);
         // A transaction writes only after its commit, so no rival can take the place of its version.
         if (writtenTime(current) <= there.committedTime()) {
             return true;

@@ -51,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * with each vote ({@link #replied}) and timer ({@link #wake}), and {@link #advance} chooses the next step.
  */
 final class Round extends Operation {
-    private static final int MAX_COMMANDS = 256;
+    static final int MAX_COMMANDS = 256;
 
     private enum Phase {
         /** Before the first poll, or between two. */
@@ -207,6 +207,7 @@ final class Round extends Operation {
                 context.self(),
                 majority.size(),
                 acceptor::mint,
+                event.cluster().retryWindow(),
                 event.now().wallMillis());
         while (outcomes.size() < Math.min(commands.size(), MAX_COMMANDS)
                 && !machine.isFull()

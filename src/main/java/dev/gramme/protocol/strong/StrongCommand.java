@@ -1,14 +1,13 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
-import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
@@ -24,19 +23,16 @@ import dev.gramme.protocol.core.MetricEvent;
  * the key is locked, if memory is short, or if the bucket's history has fallen behind in publishing the key's changes.
  */
 final class StrongCommand extends Operation {
-    /** The longest wait for a change stream to catch up. It ends a second before {@link #lateNanos}. */
-    private static final long MAX_HISTORY_WAIT_MILLIS = Proposer.FRESH_MILLIS - 1_000;
 
     private final PutRequest request;
     private final PutCommand command;
     private final CoordinatorContext context;
     private final LocalProposer proposer;
 
-    /**
-     * A busy key remembers its requests only briefly. From this time on it may have forgotten that another proposer has
-     * applied the same command, so {@link StrongKeyMachine#carryOutLate} must rule that out first.
-     */
-    private final long lateNanos;
+    /** The age of a write counts from this time of day. */
+    private final long dateMillis;
+
+    private final ProposedAnswers answers = new ProposedAnswers();
 
     private final long arrivedNanos;
     private final long waitsForHistoryUntilNanos;
@@ -87,10 +83,12 @@ final class StrongCommand extends Operation {
         this.context = context;
         this.proposer = proposer;
         this.arrivedNanos = event.nanos();
-        this.lateNanos = event.nanosIn(Proposer.FRESH_MILLIS);
+        this.dateMillis = Math.min(command.dateMillis(), event.now().wallMillis());
         this.patientUntilNanos = event.nanosIn(waitMillis());
+        // The wait for a change stream ends while the write is still fresh.
         this.waitsForHistoryUntilNanos = Math.min(
-                event.nanosIn(MAX_HISTORY_WAIT_MILLIS), event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
+                event.nanosIn(event.cluster().retryWindow().freshMillis() * 4L / 5),
+                event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
         this.reportNanos = patientUntilNanos;
         this.beganNanos =
                 request.deadlineNanos() - request.write().options().timeoutMillis() * EventContext.NANOS_PER_MILLI;
@@ -180,9 +178,7 @@ final class StrongCommand extends Operation {
         if (proposer.refusalIfLost(request) instanceof PutOutcome.Failed lost) {
             return lost;
         }
-        boolean isLateCopy = command.options().attempt() instanceof AttemptTimes attempt
-                && attempt.isLateForStrongKey(event.now().wallMillis());
-        return event.nanos() < lateNanos && !isLateCopy ? machine.carryOut(command) : machine.carryOutLate(command);
+        return machine.carryOut(command, dateMillis, answers);
     }
 
     /** Whether the receiver of the answer may at once read other keys, as a listing does, and so need the disk. */
@@ -216,19 +212,23 @@ final class StrongCommand extends Operation {
     }
 
     private boolean mayMove(EventContext event) {
-        if (event.nanos() - beganNanos >= Proposer.FRESH_MILLIS * EventContext.NANOS_PER_MILLI) {
-            return false;
-        }
+
         boolean isUnderstood = !(request.replyTarget() instanceof ReplyTarget.Peer sender)
                 || event.cluster().view().understands(sender.node(), Formats.OFFERS);
         long waitedMillis = (event.nanos() - arrivedNanos) / EventContext.NANOS_PER_MILLI;
-        return mayMoveAtOnce
+        return (mayMoveAtOnce && !holdsResult())
                 || (isUnderstood && waitedMillis >= context.limits().replicaTimeoutMillis());
+    }
+
+    /** Whether the command is proposed and returns an item, which another proposer may be unable to tell. */
+    private boolean holdsResult() {
+        return !answers.all().isEmpty() && ProposedItemWrite.returnsItem(command.action());
     }
 
     /** Hands back an offer that has ended, since its sender may have turned to another proposer. */
     void declineIfOfferEnded(EventContext event) {
         if (!answered
+                && !holdsResult()
                 && request.replyTarget() instanceof ReplyTarget.Peer sender
                 && sender.hasOfferEnded(event.now().wallMillis())) {
             endWithoutOutcome();

@@ -23,6 +23,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.UnsentChanges;
@@ -58,6 +59,7 @@ public final class StrongKeyMachine {
 
     private final Outcomes outcomes;
     private final Supplier<Dot> dots;
+    private final RetryWindow window;
     private final long wallMillis;
     private final UnsentChanges unsent;
     private RecentRequests requests;
@@ -85,11 +87,13 @@ public final class StrongKeyMachine {
             NodeId proposer,
             int votes,
             Supplier<Dot> dots,
+            RetryWindow window,
             long wallMillis) {
+        this.window = window;
         this.outcomes = new Outcomes(proposer, votes);
         this.dots = dots;
         this.wallMillis = wallMillis;
-        this.requests = new RecentRequests(Register.of(latest).requests(), wallMillis);
+        this.requests = new RecentRequests(Register.of(latest).requests(), window, wallMillis);
         this.accepted = Register.of(latest).accepted();
         this.current = versionOf(latest);
         this.lock = Register.of(latest).lock();
@@ -113,7 +117,8 @@ public final class StrongKeyMachine {
     public static StrongKeyMachine onLockedValue(Version value, BucketProperties bucket, NodeId coordinator, Dot lock) {
         int noVotes = 0;
         long beforeAnyExpiry = 0;
-        return new StrongKeyMachine(Register.alone(value), bucket, coordinator, noVotes, () -> lock, beforeAnyExpiry);
+        return new StrongKeyMachine(
+                Register.alone(value), bucket, coordinator, noVotes, () -> lock, RetryWindow.DEFAULT, beforeAnyExpiry);
     }
 
     /** From now on an expired value is gone for all nodes, whatever their clocks say. A locked value stays. */
@@ -147,14 +152,32 @@ public final class StrongKeyMachine {
      * @param command with {@link Preconditions} as its mode
      */
     public PutOutcome carryOut(PutCommand command) {
+        return carryOut(command, wallMillis, new ProposedAnswers());
+    }
+
+    /**
+     * Applies a command, unless it is a write that the key may have applied and forgotten.
+     *
+     * @param dateMillis no copy of the command was carried out before this time
+     * @param proposed receives the command's answer, and has those of its earlier proposals
+     */
+    PutOutcome carryOut(PutCommand command, long dateMillis, ProposedAnswers proposed) {
+        if (requests.mayHaveForgotten(wallMillis - dateMillis)
+                && !isSafeWhenLate(command)
+                && requests.find(command, proposed) == null) {
+            return new PutOutcome.Indeterminate(
+                    0,
+                    outcomes.votes(),
+                    "the write has waited for so long that its key can't tell whether it was applied");
+        }
         if (!(command.action() instanceof Action.Restore)) {
             accepted = null;
         }
         return switch (command.action()) {
             case Action.Read read -> outcomes.written(current, /* returnsValue= */ true);
-            case Action.Put put -> writeOnce(command, () -> put(put, command));
-            case Action.Patch patch -> writeOnce(command, () -> patch(patch, command));
-            case Action.ItemChange change -> writeOnce(command, () -> changeItem(change, command));
+            case Action.Put put -> writeOnce(command, proposed, () -> put(put, command, proposed));
+            case Action.Patch patch -> writeOnce(command, proposed, () -> patch(patch, command, proposed));
+            case Action.ItemChange change -> writeOnce(command, proposed, () -> changeItem(change, command, proposed));
             case Action.Restore restore
             when command.key().bucket().equals(Catalogue.TRANSACTIONS) ->
                 restoreTransaction(versionOf(restore.state()));
@@ -165,19 +188,14 @@ public final class StrongKeyMachine {
         };
     }
 
-    /**
-     * Carries out a command that has waited for so long that the key may have forgotten a copy of it. If the key is
-     * busy enough for that and does not know the command, it does nothing.
-     */
-    public PutOutcome carryOutLate(PutCommand command) {
-        return command.action() instanceof Action.Repeatable
-                        || !requests.mayHaveForgotten()
-                        || requests.find(command) != null
-                ? carryOut(command)
-                : new PutOutcome.Indeterminate(
-                        0,
-                        outcomes.votes(),
-                        "the write has waited for so long that its key can't tell whether it was applied");
+    /** Background deletes are backdated. If the version that one deletes is still here, no copy of it has acted. */
+    private boolean isSafeWhenLate(PutCommand command) {
+        if (command.action() instanceof Action.Put put && put.content().tombstone()) {
+            return hasValue()
+                    && command.mode().equals(Preconditions.NONE)
+                    && command.seen().covers(current.dot());
+        }
+        return command.action() instanceof Action.Repeatable;
     }
 
     /** Whether further commands should wait for the next round. */
@@ -246,10 +264,11 @@ public final class StrongKeyMachine {
         }
         Register backedUp = Register.of(restore.state());
         boolean hasHigherBallot = accepted != null && backedUp.accepted().isAbove(accepted);
-        boolean isSuccessor = hasHigherBallot || RestoredVersions.follows(restore.state(), current, requests.encode());
+        boolean isSuccessor =
+                hasHigherBallot || RestoredVersions.follows(restore.state(), current, requests.encode(), window);
         if (RestoredVersions.replaces(restore, current, isSuccessor, wallMillis)) {
             change(RestoredVersions.restored(versionOf(restore.state()), current), /* isExpiry= */ false);
-            RecentRequests restored = new RecentRequests(backedUp.requests(), wallMillis);
+            RecentRequests restored = new RecentRequests(backedUp.requests(), window, wallMillis);
             if (hasHigherBallot && !restore.isForeign()) {
                 // Requests that only the lower ballot has were in a proposal that lost, so their retries must act.
                 requests = restored;
@@ -275,9 +294,9 @@ public final class StrongKeyMachine {
     }
 
     /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */
-    private PutOutcome writeOnce(PutCommand command, Supplier<PutOutcome> write) {
+    private PutOutcome writeOnce(PutCommand command, ProposedAnswers proposed, Supplier<PutOutcome> write) {
         Preconditions preconditions = (Preconditions) command.mode();
-        RecentRequests.Earlier earlier = requests.find(command);
+        RecentRequests.Earlier earlier = requests.find(command, proposed);
         if (earlier != null) {
             RepeatedWrite repeated = new RepeatedWrite(command, earlier, current, outcomes);
             itemBytes += repeated.itemBytes();
@@ -293,39 +312,43 @@ public final class StrongKeyMachine {
             return new PutOutcome.Failed(
                     Failure.OVERLOADED,
                     command.key() + " has taken " + RecentRequests.MAX_REQUESTS + " requests within "
-                            + RecentRequests.ALL_SECONDS
+                            + window.strongSeconds()
                             + " seconds, which is the limit: spread them over several keys");
         }
         Optional<Objection> objection = preconditions.objection(current, command.seen());
         if (objection.isPresent()) {
             return refuse(
                     command,
+                    proposed,
                     new RefusedChangeException(
                             Failure.CONDITION_FAILED, objection.get().reason()));
         }
         try {
             return write.get();
         } catch (RefusedChangeException e) {
-            return refuse(command, e);
+            return refuse(command, proposed, e);
         }
     }
 
-    private PutOutcome put(Action.Put put, PutCommand command) {
+    private PutOutcome put(Action.Put put, PutCommand command, ProposedAnswers proposed) {
         replace(put.content(), command.requestTime());
-        return done(command);
+        return done(command, proposed);
     }
 
-    private PutOutcome done(PutCommand command) {
-        requests.add(command, RecentRequests.Result.DONE, RepeatedWrite.answerToRemember(command, current.content()));
+    private PutOutcome done(PutCommand command, ProposedAnswers proposed) {
+        Bytes answer = RepeatedWrite.answerOf(command, current.content());
+        proposed.add(answer);
+        requests.add(command, RecentRequests.Result.DONE, answer, RepeatedWrite.keptOf(answer, command));
         return outcomes.written(current, ((Preconditions) command.mode()).returnsValue());
     }
 
-    private PutOutcome changeItem(Action.ItemChange change, PutCommand command) {
+    private PutOutcome changeItem(Action.ItemChange change, PutCommand command, ProposedAnswers proposed) {
         itemBytes += change.write().size() + current.content().value().size();
         ProposedItemWrite applied = ProposedItemWrite.of(change, current.content());
         replace(applied.content(), command.requestTime());
-        requests.add(
-                command, RecentRequests.Result.DONE, applied.isWorthRemembering() ? applied.result() : Bytes.EMPTY);
+        Bytes answer = ProposedItemWrite.returnsItem(change) ? applied.result() : Bytes.EMPTY;
+        proposed.add(answer);
+        requests.add(command, RecentRequests.Result.DONE, answer, applied.isWorthRemembering() ? answer : Bytes.EMPTY);
         return outcomes.withResult(applied.result(), current.time());
     }
 
@@ -334,7 +357,7 @@ public final class StrongKeyMachine {
     }
 
     /** Applies a PATCH. A renewal only extends an existing expiry, and keeps the version's dot and so its ETag. */
-    private PutOutcome patch(Action.Patch asked, PutCommand command) {
+    private PutOutcome patch(Action.Patch asked, PutCommand command, ProposedAnswers proposed) {
         if (!PlainDocument.isRenewal(asked)) {
             replace(PlainDocument.patched(hasValue() ? current.content() : null, asked), command.requestTime());
         } else if (hasValue() && current.content().expiresMillis() != 0) {
@@ -343,7 +366,7 @@ public final class StrongKeyMachine {
             long expires = Math.max(current.content().expiresMillis(), asked.expiresMillis());
             change(new Version(current.dot(), current.time(), current.content().withExpiry(expires)), false);
         }
-        return done(command);
+        return done(command, proposed);
     }
 
     private void replace(Content content, long time) {
@@ -374,13 +397,16 @@ public final class StrongKeyMachine {
      * Remembers the refusal. Another owner may still have a copy of the request, which must not succeed after the
      * client was told that it has failed.
      */
-    private PutOutcome refuse(PutCommand command, RefusedChangeException why) {
+    private PutOutcome refuse(PutCommand command, ProposedAnswers proposed, RefusedChangeException why) {
         boolean isCondition = why.failure() == Failure.CONDITION_FAILED;
         String detail = String.valueOf(why.getMessage());
+        Bytes answer = command.action() instanceof Action.ItemChange ? Bytes.utf8(detail) : Bytes.EMPTY;
+        proposed.add(answer);
         requests.add(
                 command,
                 isCondition ? RecentRequests.Result.CONDITION_FAILED : RecentRequests.Result.CHANGE_REFUSED,
-                command.action() instanceof Action.ItemChange ? Bytes.utf8(detail) : Bytes.EMPTY);
+                answer,
+                answer);
         if (!hasValue()) {
             // Tombstones are purged by age, together with the remembered requests. So date this one to now.
             current = new Version(

@@ -18,6 +18,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -47,6 +48,7 @@ class RestoredVersionsTest {
                     new NodeId("n1"),
                     2,
                     () -> new Dot(7, ++counter),
+                    RetryWindow.DEFAULT,
                     wallMillis);
             PutOutcome outcome = machine.carryOut(new PutCommand(
                     Key.of("b", "k"), CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT, time, preconditions));
@@ -74,7 +76,7 @@ class RestoredVersionsTest {
             switch (how) {
                 case "put" -> put(value);
                 case "many puts" -> {
-                    IntStream.range(0, 2 * RecentRequests.LASTING).forEach(i -> put(value + i));
+                    IntStream.range(0, 2 * RetryWindow.DEFAULT.strongRequests()).forEach(i -> put(value + i));
                     put(value);
                 }
                 case "transaction" -> transact(value);

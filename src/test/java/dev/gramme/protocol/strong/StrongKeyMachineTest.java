@@ -25,6 +25,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateCodec;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.Test;
 /** How long a key remembers its requests. */
 class StrongKeyMachineTest {
     private static final Key KEY = Key.of("accounts", "ann");
+    private static final RetryWindow WINDOW = RetryWindow.DEFAULT;
     private static final long START_MILLIS = 1_800_000_000_000L;
     private static final Change ONE_MORE = Change.patch(Bytes.utf8("{\"increment\":{\"/n\":1}}"));
 
@@ -59,7 +61,13 @@ class StrongKeyMachineTest {
 
     private StrongKeyMachine machine(long seconds) {
         return new StrongKeyMachine(
-                state, bucket, new NodeId("n1"), 2, () -> new Dot(7, ++counter), START_MILLIS + 1_000 * seconds);
+                state,
+                bucket,
+                new NodeId("n1"),
+                2,
+                () -> new Dot(7, ++counter),
+                WINDOW,
+                START_MILLIS + 1_000 * seconds);
     }
 
     private static PutCommand increment(int number) {
@@ -205,7 +213,7 @@ class StrongKeyMachineTest {
     void a_retry_counts_once_after_thousands_of_other_requests() {
         round(0, 1, 3_000);
 
-        round(RecentRequests.ALL_SECONDS, 1, 1);
+        round(WINDOW.strongSeconds(), 1, 1);
 
         assertEquals("{\"n\":3000}", value());
     }
@@ -214,10 +222,10 @@ class StrongKeyMachineTest {
     void the_latest_requests_are_remembered_for_a_day_and_the_others_are_dropped() {
         round(0, 1, 1_000);
 
-        round(86_400, 1_001 - RecentRequests.LASTING, 1_000);
+        round(86_400, 1_001 - WINDOW.strongRequests(), 1_000);
 
         assertEquals("{\"n\":1000}", value());
-        assertEquals(16 * RecentRequests.LASTING, Register.of(state).requests().size());
+        assertEquals(16 * WINDOW.strongRequests(), Register.of(state).requests().size());
     }
 
     @Test
@@ -230,22 +238,26 @@ class StrongKeyMachineTest {
                 new Ballot(1, 7, 1), StrongKeyMachine.versionOf(state), full.toBytes(), null, Bytes.EMPTY);
 
         assertEquals(Failure.OVERLOADED, ((PutOutcome.Failed) round(1, 2, 2)).failure());
-        assertInstanceOf(PutOutcome.Written.class, round(RecentRequests.ALL_SECONDS + 1, 2, 2));
+        assertInstanceOf(PutOutcome.Written.class, round(WINDOW.strongSeconds() + 1, 2, 2));
     }
 
     @Test
     void a_late_command_does_nothing_if_the_key_may_have_forgotten_it() {
         round(0, 1, 1_000);
 
-        assertInstanceOf(PutOutcome.Indeterminate.class, machine(25).carryOutLate(increment(1)));
-        assertInstanceOf(PutOutcome.Written.class, machine(25).carryOutLate(increment(1_000)));
+        assertInstanceOf(
+                PutOutcome.Indeterminate.class,
+                machine(25).carryOut(increment(1), START_MILLIS, new ProposedAnswers()));
+        assertInstanceOf(
+                PutOutcome.Written.class, machine(25).carryOut(increment(1_000), START_MILLIS, new ProposedAnswers()));
     }
 
     @Test
     void a_late_command_acts_on_a_key_that_has_forgotten_nothing() {
-        round(0, 1, RecentRequests.LASTING - 1);
+        round(0, 1, WINDOW.strongRequests() - 1);
 
-        assertInstanceOf(PutOutcome.Written.class, machine(25).carryOutLate(increment(1_000)));
+        assertInstanceOf(
+                PutOutcome.Written.class, machine(25).carryOut(increment(1_000), START_MILLIS, new ProposedAnswers()));
     }
 
     @Test
@@ -254,8 +266,8 @@ class StrongKeyMachineTest {
         lease(5, 2);
         assertEquals(START_MILLIS + 3_000, lease(6, 1));
 
-        lease(RecentRequests.ALL_SECONDS + 1, 3);
-        assertEquals(0, lease(RecentRequests.ALL_SECONDS + 2, 1));
+        lease(WINDOW.strongSeconds() + 1, 3);
+        assertEquals(0, lease(WINDOW.strongSeconds() + 2, 1));
     }
 
     @Test
@@ -279,6 +291,7 @@ class StrongKeyMachineTest {
         round(0, 1_001, 1_001);
 
         assertEquals(
-                16 * (RecentRequests.LASTING + 1), Register.of(state).requests().size());
+                16 * (WINDOW.strongRequests() + 1),
+                Register.of(state).requests().size());
     }
 }

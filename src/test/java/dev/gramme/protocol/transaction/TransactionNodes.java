@@ -20,6 +20,7 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.LocalClient;
@@ -103,6 +104,7 @@ final class TransactionNodes {
                 new NodeId("n1"),
                 2,
                 () -> new Dot(7, ++dots),
+                RetryWindow.DEFAULT,
                 millis());
         PutOutcome outcome = decision.carryOut(command);
         states.put(key, decision.proposal(Ballot.NONE));

@@ -32,7 +32,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An SDK that writes items with DynamoDB's API, through the production {@link ItemCall}. It repeats calls whose answers
@@ -46,6 +45,10 @@ public final class ItemClient {
     private static final int MAX_ATTEMPTS = 4;
     private static final int MOST_NAMES = 4;
     private static final String ADD = "ADD n :n, tags :tags";
+
+    /** Makes an item too large for the results that its key keeps. */
+    private static final Value PADDING = new Value.Text("x".repeat(4_200));
+
     private static final long PATIENCE_NANOS = 3 * Timeline.SECOND;
 
     /** Attempts begin within this time, so that no delete is purged between them. */
@@ -57,6 +60,7 @@ public final class ItemClient {
     private final SimCluster cluster;
     private final Timeline timeline;
     private final Randomness random;
+    private final StrongWindow window;
     private final String name;
     private final boolean isUpgrading;
     private int operations;
@@ -66,6 +70,7 @@ public final class ItemClient {
         this.cluster = cluster;
         this.timeline = cluster.timeline();
         this.name = name;
+        this.window = new StrongWindow(cluster, name);
         this.random = cluster.random().fork(name);
         this.isUpgrading = cluster.workload().equals(Workload.ITEMS_DURING_UPGRADE);
     }
@@ -132,9 +137,16 @@ public final class ItemClient {
         Condition condition =
                 dice == 0 ? Condition.ABSENT : dice == 1 ? Condition.hasFewerThan(MOST_NAMES) : Condition.NONE;
         String expression = dice == 0 ? "attribute_not_exists(id)" : dice == 1 ? "n < :most" : "";
-        Returned returned = kind == Kind.PATCH ? random.pick(List.of(Returned.values())) : Returned.NONE;
+        Returned returned =
+                random.pick(kind == Kind.PATCH ? List.of(Returned.values()) : List.of(Returned.NONE, Returned.ALL_OLD));
         StrongOperation operation = new StrongOperation(nextName(), kind, condition, timeline.nowNanos());
         cluster.history().add(key, operation);
+        if (!isUpgrading) {
+            window.begin(operation);
+        }
+        if (returned == Returned.ALL_OLD || returned == Returned.UPDATED_OLD) {
+            operation.showOldValue();
+        }
         String what = kind == Kind.PATCH ? ADD : kind.name();
         // Older owners do not make a refusal final.
         call(key, operation, write(ItemWrites.STRONG, what, expression, returned, operation), !isUpgrading || dice > 1);
@@ -144,19 +156,22 @@ public final class ItemClient {
         return name + "-" + ++operations;
     }
 
-    private static ItemWrite write(
-            Table table, String what, String condition, Returned returned, StrongOperation operation) {
+    private ItemWrite write(Table table, String what, String condition, Returned returned, StrongOperation operation) {
         Value tags = new Value.SetOf(Value.Type.SS, Set.of(new Value.Text(operation.name())));
         Map<String, Value> values =
                 new TreeMap<>(Map.of("n", ItemWrites.number(1), "tags", tags, "most", ItemWrites.number(MOST_NAMES)));
+        if (what.equals("PUT") && random.chance(0.6)) {
+            values.put("padding", PADDING);
+        }
         return ItemWrites.of(table, what, condition, returned, values);
     }
 
     private void call(Key key, StrongOperation operation, ItemWrite write, boolean isRepeated) {
         ItemCall first = new ItemCall(key, write, Bytes.utf8(operation.name()), false);
-        long untilNanos = isRepeated ? timeline.nowNanos() + RETRY_NANOS : 0;
+        long retryNanos = window.retryNanos(RETRY_NANOS);
+        long untilNanos = isRepeated ? timeline.nowNanos() + retryNanos : 0;
         if (isRepeated && random.chance(0.15)) {
-            timeline.after(random.between(0, RETRY_NANOS), () -> attempt(first, operation, answer -> {}));
+            timeline.after(random.between(0, retryNanos), () -> attempt(first, operation, false, answer -> {}));
             repeat(retryOf(first), operation, 2, untilNanos);
         } else {
             repeat(first, operation, 1, untilNanos);
@@ -168,7 +183,7 @@ public final class ItemClient {
     }
 
     private void repeat(ItemCall call, StrongOperation operation, int number, long untilNanos) {
-        attempt(call, operation, result -> {
+        attempt(call, operation, number == 1, result -> {
             boolean isOpen = result.compareTo(Result.DONE) < 0;
             long pauseNanos = random.between(10, 500) * Timeline.MILLI;
             boolean mayRepeat = number < MAX_ATTEMPTS && timeline.nowNanos() + pauseNanos < untilNanos;
@@ -180,7 +195,7 @@ public final class ItemClient {
         });
     }
 
-    private void attempt(ItemCall call, StrongOperation operation, Consumer<Result> then) {
+    private void attempt(ItemCall call, StrongOperation operation, boolean isAlone, Consumer<Result> then) {
         List<NodeProcess> serving = serving();
         if (serving.isEmpty()) {
             then.accept(Result.FAILED);
@@ -190,28 +205,30 @@ public final class ItemClient {
         boolean hasOlderOwners =
                 isUpgrading ? random.chance(0.5) : cluster.tampering().writesItemsWithReads();
         long askedNanos = timeline.nowNanos();
+        Returned returned = call.write().shown().returned();
+        AwaitedResult awaited = new AwaitedResult(cluster);
         operation.sent();
         new ReplyOrTimeout<Answer>(timeline, PATIENCE_NANOS, answer -> {
                     Result result = answer == null ? Result.UNKNOWN : answer.result;
-                    Set<String> shown = answer != null && answer.outcome instanceof ItemResult done
-                            ? namesAfter(operation, call.write().shown().returned(), done)
-                            : null;
+                    if (answer != null && isAlone && !hasOlderOwners && returned != Returned.NONE) {
+                        awaited.answered(answer.outcome, process, call.key(), operation);
+                    }
+                    Set<String> shown =
+                            answer != null && answer.outcome instanceof ItemResult done && returned != Returned.NONE
+                                    ? namesIn(ItemWrites.returnedBy(done))
+                                    : null;
                     operation.answered(result, shown, timeline.nowNanos());
-                    if (result.compareTo(Result.DONE) < 0 && Bucket.isStrong(call.key()) && !isUpgrading) {
+                    if (result.compareTo(Result.DONE) < 0
+                            && Bucket.isStrong(call.key())
+                            && !isUpgrading
+                            && !window.isLate(operation)
+                            && !(answer != null && AwaitedResult.isLost(answer.outcome))) {
                         cluster.strongMajorities()
                                 .unanswered(process.node(), call.key(), operation + " got " + answer, askedNanos);
                     }
                     then.accept(result);
                 })
                 .run(reply -> run(process, () -> call.begin(hasOlderOwners), reply));
-    }
-
-    private static @Nullable Set<String> namesAfter(StrongOperation add, Returned returned, ItemResult result) {
-        Set<String> names = namesIn(ItemWrites.returnedBy(result));
-        if (returned == Returned.ALL_OLD || returned == Returned.UPDATED_OLD) {
-            names.add(names.contains(add.name()) ? "old item with " + add.name() : add.name());
-        }
-        return returned == Returned.NONE ? null : names;
     }
 
     /** Makes a single attempt, which no history records. */

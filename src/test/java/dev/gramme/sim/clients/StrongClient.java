@@ -55,6 +55,9 @@ public final class StrongClient {
     /** Makes a value large enough for deltas. */
     private static final String PADDING = ",\"padding\":\"" + "x".repeat(4_200) + '"';
 
+    /** Makes a value too large for an offer. */
+    private static final String LARGE_PADDING = ",\"padding\":\"" + "x".repeat(66_000) + '"';
+
     private static final int LONG_TIMEOUT_MILLIS = 2_000;
     /** The pause before an attempt, the longest deadline and the grace period. */
     private static final long MAX_ATTEMPT_NANOS = 3_800 * Timeline.MILLI;
@@ -71,6 +74,7 @@ public final class StrongClient {
     private final Timeline timeline;
     private final Randomness random;
     private final StrongLister lister;
+    private final StrongWindow window;
     private final String name;
     private final RequestOptions options;
     private final long thinkNanos;
@@ -86,6 +90,7 @@ public final class StrongClient {
         this.cluster = cluster;
         this.timeline = cluster.timeline();
         this.name = name;
+        this.window = new StrongWindow(cluster, name);
         this.random = cluster.random().fork(name);
         this.lister = new StrongLister(cluster, name);
         this.thinkNanos = thinkNanos;
@@ -133,6 +138,7 @@ public final class StrongClient {
     /** Begins nothing new from now on. */
     public void finish() {
         finished = true;
+        cluster.network().lateForwards().end();
     }
 
     /** A node with an empty disk serves no HTTP request before it has the buckets of other members. */
@@ -235,13 +241,14 @@ public final class StrongClient {
             Preconditions preconditions,
             String test) {
         StrongOperation write = record(key, kind, condition);
+        window.begin(write);
+        String padding = window.isLate(write) ? LARGE_PADDING : operations % 2 == 0 ? PADDING : "";
         String names = "[\"" + write.name() + "\"]";
         Action action = switch (kind) {
             case READ, DELETE -> new Action.Put(Content.delete());
             case PUT, PUT_BRIEF ->
                 new Action.Put(Content.value(
-                        Bytes.utf8("{\"count\":1,\"names\":" + names + (operations % 2 == 0 ? PADDING : "") + "}"),
-                        "application/json"));
+                        Bytes.utf8("{\"count\":1,\"names\":" + names + padding + "}"), "application/json"));
             case PATCH ->
                 Change.patch(Bytes.utf8(
                                 "{" + test + "\"increment\":{\"/count\":1},\"add\":{\"/names\":" + names + "}}"))
@@ -253,7 +260,7 @@ public final class StrongClient {
         if (name.equals(JAVA_CLIENT)) {
             writeAsJavaClient(write, command.withMode(preconditions));
         } else {
-            attempt(process, write, command.withMode(preconditions), 1, timeline.nowNanos() + cluster.maxRetryNanos());
+            attempt(process, write, command.withMode(preconditions), 1, timeline.nowNanos() + retryNanos());
         }
     }
 
@@ -271,7 +278,7 @@ public final class StrongClient {
     }
 
     private void writeAsJavaClient(StrongOperation write, PutCommand command) {
-        long timeoutNanos = Math.min(JAVA_CLIENT_TIMEOUT_NANOS, cluster.maxRetryNanos() - MAX_ATTEMPT_NANOS);
+        long timeoutNanos = Math.min(JAVA_CLIENT_TIMEOUT_NANOS, retryNanos());
         Attempts attempts = new Attempts(true, timeoutNanos, timeline.nowNanos());
         write.sent();
         PutCommand sent = HedgedWrite.isUsedIn(cluster) && random.chance(0.5) ? hedged(command, attempts) : command;
@@ -281,7 +288,11 @@ public final class StrongClient {
         });
     }
 
-    /** @param untilNanos when the last attempt must have ended, as for {@link Client} */
+    private long retryNanos() {
+        return window.retryNanos(cluster.maxRetryNanos() - MAX_ATTEMPT_NANOS);
+    }
+
+    /** @param untilNanos when the last attempt must have begun */
     private void attempt(NodeProcess process, StrongOperation write, PutCommand command, int number, long untilNanos) {
         long askedNanos = timeline.nowNanos();
         write.sent();
@@ -295,11 +306,10 @@ public final class StrongClient {
                     if (isOpen) {
                         unanswered(process, command.key(), write, outcome, askedNanos);
                     }
-                    boolean mayRepeat = number < MAX_ATTEMPTS && timeline.nowNanos() < untilNanos - MAX_ATTEMPT_NANOS;
+                    long pauseNanos = random.between(10, 500) * Timeline.MILLI;
+                    boolean mayRepeat = number < MAX_ATTEMPTS && timeline.nowNanos() + pauseNanos < untilNanos;
                     if (mayRepeat && !finished && random.chance(isOpen ? 0.9 : LOST_ANSWER_SHARE)) {
-                        timeline.after(
-                                random.between(10, 500) * Timeline.MILLI,
-                                () -> repeat(write, command, number + 1, untilNanos));
+                        timeline.after(pauseNanos, () -> repeat(write, command, number + 1, untilNanos));
                     } else {
                         begin();
                     }
@@ -362,7 +372,7 @@ public final class StrongClient {
 
     private void unanswered(
             NodeProcess process, Key key, StrongOperation operation, @Nullable Object outcome, long askedNanos) {
-        if (patienceMillis == LONG_TIMEOUT_MILLIS) {
+        if (patienceMillis == LONG_TIMEOUT_MILLIS && !window.isLate(operation)) {
             cluster.strongMajorities().unanswered(process.node(), key, operation + " got " + outcome, askedNanos);
         }
     }

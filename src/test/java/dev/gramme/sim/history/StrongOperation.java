@@ -49,6 +49,13 @@ public final class StrongOperation {
         }
     }
 
+    /** What became of the values that a write asked for, if its first attempt acted before any retry. */
+    public enum FirstResult {
+        RETURNED,
+        LOST,
+        LOST_WITH_PROPOSER
+    }
+
     private final String name;
     private final Kind kind;
     private final Condition condition;
@@ -57,7 +64,9 @@ public final class StrongOperation {
     private Result result = Result.FAILED;
     private int attemptsInProgress;
     private @Nullable Set<String> shown;
+    private boolean showsOldValue;
     private boolean hasTwoResults;
+    private @Nullable FirstResult firstResult;
 
     public StrongOperation(String name, Kind kind, Condition condition, long invokedNanos) {
         this.name = name;
@@ -72,6 +81,19 @@ public final class StrongOperation {
 
     public Kind kind() {
         return kind;
+    }
+
+    /** Its answers show the value before it, not after it. */
+    public void showOldValue() {
+        showsOldValue = true;
+    }
+
+    public void firstResult(FirstResult fate) {
+        firstResult = fate;
+    }
+
+    public @Nullable FirstResult firstResult() {
+        return firstResult;
     }
 
     /** An attempt begins. */
@@ -103,6 +125,7 @@ public final class StrongOperation {
             return Optional.empty();
         }
         StrongOperation known = new StrongOperation(name, kind, condition, invokedNanos);
+        known.showsOldValue = showsOldValue;
         known.sent();
         if (endedNanos < nanos) {
             known.answered(result, shown, endedNanos);
@@ -158,13 +181,13 @@ public final class StrongOperation {
                         Stream.concat(before.stream(), Stream.of(name)).collect(Collectors.toSet());
                     case DELETE -> Set.<String>of();
                 };
-        return shown == null || shown.equals(after) ? after : null;
+        return shown == null || shown.equals(showsOldValue ? before : after) ? after : null;
     }
 
     @Override
     public String toString() {
         return kind + " " + name + condition.text + " from " + History.seconds(invokedNanos)
                 + (isDecided() ? " to " + History.seconds(endedNanos) : "") + ": " + result
-                + (shown == null ? "" : " " + new TreeSet<>(shown));
+                + (shown == null ? "" : (showsOldValue ? " over " : " ") + new TreeSet<>(shown));
     }
 }

@@ -69,12 +69,14 @@ final class StrongMutants {
             return pauseNanos - 2 * Timeline.SECOND;
         }
 
-        /** An offer would end during the pause. The rule protects the other puts, such as large ones. */
+        /** Drops the offer and the date, each of which would show the age of a put. */
         @Override
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
                     ? new DataEvent.Received(
-                            from, new Message.CoordinatePut(put.id(), put.command(), put.fence(), put.bootId()))
+                            from,
+                            new Message.CoordinatePut(
+                                    put.id(), put.command().withRequestTime(0, 0), put.fence(), put.bootId()))
                     : event;
         }
     }

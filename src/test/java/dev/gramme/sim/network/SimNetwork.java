@@ -75,6 +75,7 @@ public final class SimNetwork {
 
     private final Timeline timeline;
     private final Trace trace;
+    private final LateForwards lateForwards;
     private final Randomness random;
     /** Draws late copies only, so that they do not shift the other random decisions. */
     private final Randomness lateCopyRandom;
@@ -102,6 +103,11 @@ public final class SimNetwork {
         this.trace = trace;
         this.random = random;
         this.lateCopyRandom = random.fork("late copies");
+        this.lateForwards = new LateForwards(timeline);
+    }
+
+    public LateForwards lateForwards() {
+        return lateForwards;
     }
 
     public void attach(NodeId id, Host host) {
@@ -222,7 +228,7 @@ public final class SimNetwork {
         Packet packet = new Packet(bytes, timeline.nowNanos());
         Link link = links.computeIfAbsent(from, f -> new TreeMap<>())
                 .computeIfAbsent(to, t -> new Link(random.between(50 * Timeline.MICRO, Timeline.MILLI)));
-        transmit(link, from, to, address, packet);
+        lateForwards.pass(message, () -> transmit(link, from, to, address, packet));
         if (random.chance(conditions.duplicateShare())) {
             transmit(link, from, to, address, packet);
         }

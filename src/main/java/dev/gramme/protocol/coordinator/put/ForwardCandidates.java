@@ -6,9 +6,9 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.compat.OlderProposers;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
@@ -37,11 +37,7 @@ final class ForwardCandidates {
     /** Candidates that have handed the put back. Only these may be tried a second time. */
     private final List<NodeId> declined = new ArrayList<>(0);
 
-    /**
-     * After this time a write to a strong key goes to no further candidate, because the key may have forgotten that it
-     * has applied an earlier copy: see {@link Proposer#FRESH_MILLIS}. Other puts have no such limit.
-     */
-    private final long freshUntilNanos;
+    private final long beganNanos;
 
     private boolean triesNoMore;
     private boolean mayHaveActed;
@@ -54,9 +50,7 @@ final class ForwardCandidates {
         this.context = context;
         this.isHedgeable = Offers.suit(request, event.cluster(), context);
         this.proposedBytes = request.isStrong() ? Offers.valueBytes(command.action()) : 0;
-        this.freshUntilNanos = request.isStrong() && !request.isRead()
-                ? beganNanos + Proposer.FRESH_MILLIS * EventContext.NANOS_PER_MILLI
-                : Operation.NEVER;
+        this.beganNanos = beganNanos;
     }
 
     boolean isHedgeable() {
@@ -116,7 +110,7 @@ final class ForwardCandidates {
             return false;
         }
         return !triesNoMore
-                && event.nanos() < freshUntilNanos
+                && event.nanos() < freshUntilNanos(candidate, event)
                 && !tried.contains(candidate)
                 && (candidate.equals(context.self()) || context.latency().hasRoom(candidate));
     }
@@ -190,17 +184,18 @@ final class ForwardCandidates {
         // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
         // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
         Message message = new Message.CoordinatePut(id, rest, put.fence, view.bootId(candidate), offerEndMillis);
-        event.out().send(candidate, message, lastSendNanos());
+        event.out().send(candidate, message, Math.min(request.deadlineNanos(), freshUntilNanos(candidate, event)));
         return attempt;
     }
 
-    /**
-     * Returns when the message is dropped if it is still queued. A strong write must not wait there until its key has
-     * forgotten an earlier copy. A {@code Repeatable} action is safe to apply twice, so it has only its deadline.
-     */
-    private long lastSendNanos() {
-        return command.action() instanceof Action.Repeatable
-                ? request.deadlineNanos()
-                : Math.min(request.deadlineNanos(), freshUntilNanos);
+    /** From this time on the candidate must not get the command, not even from the transport's queue. */
+    private long freshUntilNanos(NodeId candidate, EventContext event) {
+        return request.isStrong() && !(command.action() instanceof Action.Repeatable)
+                ? OlderProposers.lastSendNanos(
+                        candidate,
+                        beganNanos,
+                        event.cluster().view(),
+                        event.cluster().retryWindow())
+                : Operation.NEVER;
     }
 }

@@ -246,6 +246,7 @@ public final class ForwardedCommand extends Operation {
             case PutOutcome.Written written
             when hasChangedSites(attempt.node, event) -> {
                 mayHaveActed(attempt.node + " is no longer in this node's site");
+                candidates.mayHaveActed();
                 failedAt(attempt, event);
             }
             case PutOutcome.Written written -> decide(written, attempt, event);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.Bytes;
@@ -35,6 +36,10 @@ public final class Offers {
     static boolean suit(PutRequest request, ClusterState cluster, CoordinatorContext context) {
         Action action = ((PutCommand) request.write()).action();
         if (action instanceof Action.Restore || valueBytes(action) > MAX_HEDGED_BYTES) {
+            return false;
+        }
+        // Only the proposer that has applied the write is sure to know its result.
+        if (ProposedItemWrite.returnsItem(action)) {
             return false;
         }
         if (cluster.policy(request.key()) == ConflictPolicy.SIBLINGS && !cluster.remembersResentWrites(request.key())) {

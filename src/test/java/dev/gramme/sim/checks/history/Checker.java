@@ -9,6 +9,7 @@ public interface Checker {
     /** All checkers, in the order in which a report lists their findings. */
     List<Checker> ALL = List.of(
             new DotsAreUnique(),
+            new ResultsAreReturned(),
             new ValuesAreAsWritten(),
             new WritersSeeTheirWrites(),
             new AcknowledgedWritesSurvive(),

@@ -1,0 +1,166 @@
+package dev.gramme.protocol.strong;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.Change;
+import dev.gramme.model.item.ItemCall;
+import dev.gramme.model.item.ItemWrite.Returned;
+import dev.gramme.model.item.ItemWrites;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A write returns its result although the key has no room to keep it. */
+class ReturnedItemsTest {
+    private static final Key KEY = Key.of("jobs", "ann");
+    private static final Value LARGE = new Value.Text("x".repeat(5_000));
+    private static final ItemCall TAKE = call("take", "DELETE", Returned.ALL_OLD, Map.of());
+
+    private final MiniCluster cluster = new MiniCluster(4, 3);
+    private final NodeId entry = cluster.nonOwner(KEY);
+    private final NodeId proposer = cluster.owners(KEY).getFirst();
+    private long dots;
+
+    private static ItemCall call(String name, String what, Returned returned, Map<String, Value> values) {
+        return new ItemCall(KEY, ItemWrites.of(ItemWrites.STRONG, what, "", returned, values), Bytes.utf8(name), false);
+    }
+
+    private static PutCommand put(String name, Value work) {
+        return call(name, "PUT", Returned.ALL_OLD, Map.of("work", work)).command();
+    }
+
+    private static Value workIn(PutOutcome outcome) {
+        return ItemWrites.returnedBy(TAKE.resultOf(outcome)).get("work");
+    }
+
+    /** The nodes also learn the usual latencies, without which they would not hedge. */
+    private void putJob() {
+        cluster.bucket(KEY.bucket(), ConflictPolicy.STRONG);
+        for (int i = 0; i < 30; i++) {
+            cluster.send(
+                    entry,
+                    call("put" + i, "PUT", Returned.NONE, Map.of("work", LARGE)).command());
+        }
+    }
+
+    @Test
+    void a_proposer_that_answers_late_gets_no_rival() {
+        putJob();
+        List<MiniCluster.Flight> held = new ArrayList<>();
+        cluster.lost = flight -> flight.from().equals(proposer) && flight.to().equals(entry) && held.add(flight);
+        long request = cluster.send(entry, TAKE.command());
+        cluster.pass(100);
+
+        List.copyOf(held).forEach(flight -> cluster.deliver(proposer, entry, flight.message()));
+
+        assertThat(workIn(cluster.puts.get(request))).isEqualTo(LARGE);
+    }
+
+    @Test
+    void a_proposer_whose_disk_stalls_keeps_the_write_until_the_timeout() {
+        putJob();
+        cluster.stuckDisk = proposer::equals;
+        long request = cluster.send(proposer, TAKE.command());
+
+        cluster.pass(200);
+        assertThat(cluster.count(MetricEvent.PROPOSER_RESIGNED)).isPositive();
+        assertThat(cluster.puts).doesNotContainKey(request);
+        cluster.pass(1_000);
+        assertThat(cluster.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    @Test
+    void a_proposer_that_is_outbid_returns_the_result_of_its_accepted_proposal() {
+        putJob();
+        cluster.lost = flight -> flight.to().equals(proposer);
+        long request = cluster.send(proposer, TAKE.command());
+        cluster.send(entry, call("rival", "PUT", Returned.NONE, Map.of()).command());
+        cluster.pass(100);
+
+        cluster.heal();
+        cluster.pass(2_000);
+
+        assertThat(cluster.count(MetricEvent.STRONG_OUTBID)).isPositive();
+        assertThat(workIn(cluster.puts.get(request))).isEqualTo(LARGE);
+    }
+
+    private StrongKeyMachine machine(VersionSet state) {
+        return new StrongKeyMachine(
+                state,
+                BucketProperties.defaults(KEY.bucket(), 3),
+                proposer,
+                2,
+                () -> new Dot(7, ++dots),
+                RetryWindow.DEFAULT,
+                cluster.wallMillis());
+    }
+
+    private StrongKeyMachine afterTaking(Value work, ProposedAnswers answers) {
+        StrongKeyMachine machine = machine(VersionSet.EMPTY);
+        machine.carryOut(put("put", work));
+        machine.carryOut(TAKE.command(), cluster.wallMillis(), answers);
+        return machine;
+    }
+
+    private PutOutcome again(PutCommand command, StrongKeyMachine accepted, ProposedAnswers answers) {
+        return machine(accepted.proposal(new Ballot(1, 7, 1))).carryOut(command, cluster.wallMillis(), answers);
+    }
+
+    @Test
+    void the_result_of_a_proposal_that_lost_is_not_returned() {
+        ProposedAnswers own = new ProposedAnswers();
+        afterTaking(LARGE, own);
+        StrongKeyMachine rival = afterTaking(new Value.Text("y".repeat(5_000)), new ProposedAnswers());
+
+        assertThat(((PutOutcome.Written) again(TAKE.command(), rival, own)).returnedValue())
+                .isNull();
+    }
+
+    @Test
+    void a_small_result_is_returned_after_the_rest_of_its_round_has_pushed_it_out() {
+        Value small = new Value.Text("x".repeat(100));
+        ProposedAnswers own = new ProposedAnswers();
+        StrongKeyMachine round = afterTaking(small, own);
+        for (int i = 1; i < Round.MAX_COMMANDS; i++) {
+            round.carryOut(put("later" + i, small));
+        }
+
+        assertThat(workIn(again(TAKE.command(), round, own))).isEqualTo(small);
+    }
+
+    @Test
+    void a_large_patched_document_is_returned_after_it_was_replaced() {
+        Action patch = Change.patch(Bytes.utf8("{\"add\":{\"/tags\":[\"" + "x".repeat(300) + "\"]}}"))
+                .asPatch(Bytes.utf8("patch"));
+        PutCommand command = new PutCommand(KEY, CausalContext.EMPTY, 0, patch, RequestOptions.DEFAULT)
+                .withMode(new Preconditions(true, null, null));
+        ProposedAnswers own = new ProposedAnswers();
+        StrongKeyMachine round = machine(VersionSet.EMPTY);
+        PutOutcome.Written first = (PutOutcome.Written) round.carryOut(command, cluster.wallMillis(), own);
+        round.carryOut(cluster.command(KEY, CausalContext.EMPTY, "later").withMode(Preconditions.NONE));
+
+        assertThat(((PutOutcome.Written) again(command, round, own))
+                        .returnedValue()
+                        .value())
+                .isEqualTo(first.returnedValue().value());
+    }
+}

@@ -1,0 +1,53 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.item.ItemResult;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.StrongOperation;
+import dev.gramme.sim.history.StrongOperation.FirstResult;
+
+/** Tells whether a write's proposer has timed out, given up or been suspected while the client waited. */
+final class AwaitedResult {
+    private static final long TIMEOUT_NANOS =
+            PlaneSettings.defaults(new NodeId("n"), 1).replicaTimeoutMillis() * Timeline.MILLI;
+
+    private final SimCluster cluster;
+    private final long sentNanos;
+    private final long givenUpBefore;
+
+    AwaitedResult(SimCluster cluster) {
+        this.cluster = cluster;
+        this.sentNanos = cluster.timeline().nowNanos();
+        this.givenUpBefore = givenUp();
+    }
+
+    static boolean isLost(Object answer) {
+        return answer instanceof Refusal refusal
+                && String.valueOf(refusal.getMessage()).endsWith("not known any more");
+    }
+
+    void answered(Object answer, NodeProcess asked, Key key, StrongOperation write) {
+        if (answer instanceof ItemResult) {
+            write.firstResult(FirstResult.RETURNED);
+        } else if (isLost(answer)) {
+            write.firstResult(hasProposerFailed(asked, key) ? FirstResult.LOST_WITH_PROPOSER : FirstResult.LOST);
+        }
+    }
+
+    private boolean hasProposerFailed(NodeProcess asked, Key key) {
+        return cluster.timeline().nowNanos() - sentNanos >= TIMEOUT_NANOS
+                || givenUp() > givenUpBefore
+                || !asked.topology().settled().owners(cluster.partitionOf(key)).stream()
+                        .allMatch(asked.view()::isReadable);
+    }
+
+    private long givenUp() {
+        return cluster.metricEvents().getOrDefault(MetricEvent.PUT_INDETERMINATE, 0L);
+    }
+}
