@@ -84,7 +84,7 @@ public final class ProblemReply {
             case UNAVAILABLE -> ProblemKind.UNAVAILABLE;
             case DATA_LOST -> ProblemKind.DATA_LOST;
             case TIMEOUT -> ProblemKind.TIMEOUT;
-            case OVERLOADED, NO_MEMORY -> ProblemKind.OVERLOADED;
+            case OVERLOADED, NO_MEMORY, UNSENT_CHANGES_FULL, HISTORY_BEHIND, BATCH_FULL -> ProblemKind.OVERLOADED;
             case IMPOSSIBLE_QUORUM -> ProblemKind.BAD_PARAMETER;
             case STORAGE_FULL -> ProblemKind.STORAGE_FULL;
             case STORAGE_BROKEN -> ProblemKind.STORAGE_BROKEN;

@@ -51,17 +51,8 @@ final class ArchitectureRules {
     private static final List<Class<?>> JSON_STREAMS =
             List.of(IOException.class, UncheckedIOException.class, OutputStream.class, ByteArrayOutputStream.class);
 
-    private static final List<String> STATE_MACHINES = List.of(
-            "coordinator",
-            "replica",
-            "hints",
-            "tombstone",
-            "membership",
-            "link",
-            "deletion",
-            "outbox",
-            "catalogue",
-            "clock");
+    private static final List<String> STATE_MACHINES =
+            List.of("replica", "hints", "tombstone", "membership", "link", "deletion", "outbox", "catalogue", "clock");
 
     private final String root;
 
@@ -77,6 +68,7 @@ final class ArchitectureRules {
         rules.add(usesOnly("protocol", List.of("model")));
         rules.add(usesOnly("protocol.message", List.of("model")));
         STATE_MACHINES.forEach(name -> rules.add(stateMachineUses(name)));
+        rules.add(stateMachineUses("coordinator", "compat"));
         rules.add(stateMachineUses("bulk", "replica"));
         rules.add(stateMachineUses("damage", "replica"));
         rules.add(stateMachineUses("antientropy", "bulk"));

@@ -4,6 +4,7 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.backup.BackupReply;
@@ -122,7 +123,9 @@ final class ClientRequests {
     }
 
     void recordForwarded(Message.CoordinatePut put) {
-        forwarded.add(put.command().action().idempotencyKey());
+        if (put.command() instanceof PutCommand command) {
+            forwarded.add(command.action().idempotencyKey());
+        }
     }
 
     void answer(DataEffect.Answer done) {

@@ -557,7 +557,8 @@ public final class NodeProcess {
         if (effects.isEmpty()
                 && event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
                 && Bucket.isStrong(put.key())
-                && !put.command().action().idempotencyKey().isEmpty()) {
+                && put.command() instanceof PutCommand command
+                && !command.action().idempotencyKey().isEmpty()) {
             cluster.strongWriteWaits(node);
         }
         effects.forEach(effect -> record(effect, actor));

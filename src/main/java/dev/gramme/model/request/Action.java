@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * {@link Patch} and {@link ItemChange} describe an update that is computed from the stored value. The
  * {@link Repeatable} actions are internal commands for keys of strong buckets, from transactions, restores and change
  * streams.
- *
- * <p>Every command for the proposer travels as a {@code PutCommand}, even one that only reads.
  */
 public sealed interface Action {
     /** Is the same in each attempt of a write, so that a command can safely be sent twice. */
@@ -119,12 +117,6 @@ public sealed interface Action {
      *     about this key's
      */
     record Restore(VersionSet state, PurgeFence fence, boolean isForeign) implements Repeatable {}
-
-    /**
-     * Reads a strong key through its proposer, as a write that changes nothing. A get falls back to this if the
-     * replicas disagree. The outcome shows the value after they have agreed on it.
-     */
-    record Read() implements Repeatable {}
 
     /**
      * Locks a strong key for one attempt of a transaction. The outcome has the lock's dot, and shows the encoded state

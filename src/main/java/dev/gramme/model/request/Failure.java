@@ -33,14 +33,25 @@ public enum Failure {
     /** This copy of a hedged write could do harm: see {@link AttemptTimes}. Since format 16. */
     LATE_ATTEMPT,
     /**
-     * The request's {@link Reservation} has no room. Other nodes and clients see this as {@link #OVERLOADED}. It must
-     * stay last, because it has no number on the wire.
+     * The request's {@link Reservation} has no room. This and all later constants have no number on the wire: other
+     * nodes and clients see them as {@link #OVERLOADED}.
      */
-    NO_MEMORY;
+    NO_MEMORY,
+    /** A strong key holds as many unpublished changes as it may. */
+    UNSENT_CHANGES_FULL,
+    /** The publisher of the bucket's history has fallen behind. */
+    HISTORY_BEHIND,
+    /** A record does not fit into its batch, and another coordinator would store it apart from the rest. */
+    BATCH_FULL;
 
     /** Returns the failure as other nodes and clients see it. */
     public Failure reported() {
-        return this == NO_MEMORY ? OVERLOADED : this;
+        return compareTo(NO_MEMORY) >= 0 ? OVERLOADED : this;
+    }
+
+    /** Whether no other coordinator is tried: it would refuse too, or must not work around this refusal. */
+    public boolean isFinal() {
+        return isSameEverywhere() || this == UNSENT_CHANGES_FULL || this == HISTORY_BEHIND || this == BATCH_FULL;
     }
 
     /** Whether every node would give the same answer, because the reason is the request and not the node. */
@@ -53,7 +64,16 @@ public enum Failure {
                     CONDITION_FAILED,
                     LATE_ATTEMPT,
                     LOCKED -> true;
-            case UNAVAILABLE, TIMEOUT, OVERLOADED, STORAGE_FULL, STORAGE_BROKEN, DATA_LOST, NO_MEMORY -> false;
+            case UNAVAILABLE,
+                    TIMEOUT,
+                    OVERLOADED,
+                    STORAGE_FULL,
+                    STORAGE_BROKEN,
+                    DATA_LOST,
+                    NO_MEMORY,
+                    UNSENT_CHANGES_FULL,
+                    HISTORY_BEHIND,
+                    BATCH_FULL -> false;
         };
     }
 }

@@ -35,7 +35,7 @@ public record PutCommand(
         long requestTime,
         WriteMode mode,
         Reservation memory)
-        implements ClientWrite {
+        implements ClientWrite, KeyCommand {
 
     public PutCommand(
             Key key,
@@ -79,6 +79,7 @@ public record PutCommand(
         return new PutCommand(key, otherSeen, seenTime, action, options, requestTime, mode, memory);
     }
 
+    @Override
     public PutCommand withOptions(RequestOptions other) {
         return new PutCommand(key, seen, seenTime, action, other, requestTime, mode, memory);
     }
@@ -119,5 +120,10 @@ public record PutCommand(
 
     public PutCommand withMode(WriteMode other) {
         return new PutCommand(key, seen, seenTime, action, options, requestTime, other, memory);
+    }
+
+    /** Only a command for a strong key has any. */
+    public Preconditions preconditions() {
+        return mode instanceof Preconditions conditions ? conditions : Preconditions.NONE;
     }
 }

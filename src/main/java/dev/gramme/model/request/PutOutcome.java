@@ -15,6 +15,17 @@ public sealed interface PutOutcome {
      */
     Failed NO_MEMORY = new Failed(Failure.NO_MEMORY, GetOutcome.NO_MEMORY.detail());
 
+    // The texts of these three are part of the wire format.
+    Failed UNSENT_CHANGES_FULL = new Failed(
+            Failure.UNSENT_CHANGES_FULL,
+            "the key has 4 MiB of changes that its history has not published yet: try again soon");
+    Failed HISTORY_BEHIND = new Failed(
+            Failure.HISTORY_BEHIND, "the bucket is written faster than its history is published: try again soon");
+    Failed BATCH_FULL = new Failed(
+            Failure.BATCH_FULL,
+            "there is no memory to store this record together with the others of its key: send it again in a smaller"
+                    + " batch");
+
     /**
      * At least W nodes have written the new version durably.
      *

@@ -154,7 +154,7 @@ public final class ExchangeResponder {
     }
 
     /**
-     * Returns NOT_OWNER unless both nodes own the partition in the same ring, and OVERLOADED ("ask again") while this
+     * Returns NOT_OWNER unless both nodes own the partition in the same ring, and BUILDING_TREE while this
      * node's tree has yet to be built, which this call requests.
      */
     private ReplicaStatus statusFor(NodeId from, RepairRequest request, Topology topology) {
@@ -164,7 +164,7 @@ public final class ExchangeResponder {
         }
         if (!merkleTrees.isReady(request.partition())) {
             treeBuildQueue.add(request.partition());
-            return ReplicaStatus.OVERLOADED;
+            return ReplicaStatus.BUILDING_TREE;
         }
         return ReplicaStatus.OK;
     }

@@ -6,6 +6,8 @@ import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -27,7 +29,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a {@link PutCommand} and its {@link PutOutcome}, which travel when a put is forwarded to its coordinator.
+ * Encodes a {@link KeyCommand} and its {@link PutOutcome}, which travel when a put is forwarded to its coordinator.
  *
  * <p>Every command has the layout of a plain put: key, context, content and options. Other actions put their payload
  * into that content ({@link #contentOf}). The fields that later formats ({@link Formats}) have added follow at the end,
@@ -63,6 +65,12 @@ public final class CommandCodec {
 
     static final Failure[] FAILURES =
             Arrays.stream(Failure.values()).map(Failure::reported).distinct().toArray(Failure[]::new);
+    private static final Action NO_ACTION = new Action.Put(Content.delete());
+
+    /** These failures have no numbers. They travel as overload, and only their texts tell them from it. */
+    private static final List<PutOutcome.Failed> FINAL_OVERLOADS =
+            List.of(PutOutcome.UNSENT_CHANGES_FULL, PutOutcome.HISTORY_BEHIND, PutOutcome.BATCH_FULL);
+
     private static final Quorum[] QUORUMS = Quorum.values();
 
     private static final List<RequestOptions.Copy> COPIES =
@@ -97,7 +105,17 @@ public final class CommandCodec {
                 : new Action.Put(c);
     }
 
-    static void writePut(ByteWriter out, int format, PutCommand command) {
+    /** Returns the put whose fields stand for the command in a message. For a read, that is an empty delete. */
+    static PutCommand layoutOf(KeyCommand command) {
+        return switch (command) {
+            case PutCommand put -> put;
+            case GetCommand get ->
+                new PutCommand(get.key(), CausalContext.EMPTY, 0, NO_ACTION, get.options(), 0, Preconditions.NONE);
+        };
+    }
+
+    static void writeCommand(ByteWriter out, int format, KeyCommand sent) {
+        PutCommand command = layoutOf(sent);
         FieldCodec.writeKey(out, command.key());
         ContextCodec.writeContext(out, command.seen());
         out.int64(command.seenTime());
@@ -113,7 +131,7 @@ public final class CommandCodec {
             out.int64(command.requestTime());
         }
         if (format >= Formats.RANGES) {
-            writeMode(out, format, command);
+            writeMode(out, format, command, sent instanceof GetCommand);
         }
         if (format >= Formats.HEDGED_WRITES) {
             writeAttempt(out, options.attempt());
@@ -129,7 +147,7 @@ public final class CommandCodec {
     }
 
     /** Writes two optional parts: the result of a read, and the preconditions for a strong key. */
-    private static void writeMode(ByteWriter out, int format, PutCommand command) {
+    private static void writeMode(ByteWriter out, int format, PutCommand command, boolean isRead) {
         switch (command.mode()) {
             case WriteMode.Direct direct -> out.flag(false).flag(false);
             case WriteMode.AfterRead read -> {
@@ -140,16 +158,17 @@ public final class CommandCodec {
                 out.flag(false);
             }
             case Preconditions preconditions ->
-                writeStrongCommand(out.flag(false).flag(true), preconditions, command.action());
+                writeStrongCommand(out.flag(false).flag(true), preconditions, command.action(), isRead);
         }
     }
 
-    private static void writeStrongCommand(ByteWriter out, Preconditions preconditions, Action action) {
+    private static void writeStrongCommand(ByteWriter out, Preconditions preconditions, Action action, boolean isRead) {
         int kind = switch (action) {
+            case Action.Put put when isRead -> READ;
             case Action.Put put -> preconditions.returnsValue() ? WRITE_AND_RETURN : WRITE;
             case Action.Patch patch -> preconditions.returnsValue() ? WRITE_AND_RETURN : WRITE;
             case Action.ItemChange item -> CHANGE_ITEM;
-            case Action.Read read -> READ;
+
             case Action.Restore restore -> RESTORE;
             case Action.Lock lock -> LOCK;
             case Action.Release release -> RELEASE;
@@ -181,7 +200,7 @@ public final class CommandCodec {
         return command.mode() instanceof WriteMode.AfterRead read ? StateCodec.sizeHint(read.state()) : 0;
     }
 
-    static PutCommand readPut(ByteReader in, int format) {
+    static KeyCommand readCommand(ByteReader in, int format) {
         Key key = FieldCodec.readKey(in);
         CausalContext seen = ContextCodec.readContext(in);
         long seenTime = in.int64("time seen");
@@ -198,6 +217,7 @@ public final class CommandCodec {
         CausalContext allSeen = dots ? readRanges(in, format, seen) : seen;
         long requestTime = dots ? in.int64("the time of the request") : 0;
         WriteMode mode = WriteMode.DIRECT;
+        int kind = WRITE;
         if (format >= Formats.RANGES && in.flag("whether a read came before")) {
             PurgeFence fence = in.fence("the fence of a read");
             mode = new WriteMode.AfterRead(
@@ -209,7 +229,7 @@ public final class CommandCodec {
             // Later formats have added kinds, which are malformed in an earlier one.
             int lastKind =
                     format >= Formats.PACED_HISTORIES ? SIZED_TRIM : format >= Formats.TRANSACTIONS ? TRIM : READ;
-            int kind = in.count("kind of command", lastKind);
+            kind = in.count("kind of command", lastKind);
             Preconditions.Tags match = StrongCodec.readTags(in);
             Preconditions.Tags noneMatch = StrongCodec.readTags(in);
             mode = new Preconditions(kind == WRITE_AND_RETURN || (kind == LOCK && in.flag("shown")), match, noneMatch);
@@ -222,12 +242,13 @@ public final class CommandCodec {
         if (format >= Formats.HEDGED_WRITES) {
             options = options.withCopy(COPIES.get(in.count("the kind of copy", COPIES.size() - 1)));
         }
-        return new PutCommand(key, allSeen, seenTime, action, options, requestTime, mode);
+        return kind == READ
+                ? new GetCommand(key, options)
+                : new PutCommand(key, allSeen, seenTime, action, options, requestTime, mode);
     }
 
     private static Action readStrongAction(ByteReader in, int kind, Content content) {
         return switch (kind) {
-            case READ -> new Action.Read();
             case CHANGE_ITEM -> new Action.ItemChange(content.value(), content.idempotencyKey());
             case RESTORE -> {
                 PurgeFence fence = PurgeFence.of(in.int64("the fence of a backup"));
@@ -306,7 +327,7 @@ public final class CommandCodec {
         int kind = in.u8("kind of outcome");
         return switch (kind) {
             case WRITTEN -> readWritten(in, format);
-            case FAILED -> new PutOutcome.Failed(FieldCodec.readConstant(in, "failure", FAILURES), in.text("detail"));
+            case FAILED -> readFailed(in);
             case INDETERMINATE ->
                 new PutOutcome.Indeterminate(
                         in.count("acks", Integer.MAX_VALUE),
@@ -350,5 +371,16 @@ public final class CommandCodec {
                 format >= Formats.STRONG_BUCKETS && in.flag("whether the content is shown")
                         ? StateCodec.readContent(in)
                         : null);
+    }
+
+    private static PutOutcome.Failed readFailed(ByteReader in) {
+        Failure failure = FieldCodec.readConstant(in, "failure", FAILURES);
+        String detail = in.text("detail");
+        for (PutOutcome.Failed known : FINAL_OVERLOADS) {
+            if (failure == known.failure().reported() && detail.equals(known.detail())) {
+                return known;
+            }
+        }
+        return new PutOutcome.Failed(failure, detail);
     }
 }

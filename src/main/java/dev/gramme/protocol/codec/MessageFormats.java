@@ -57,7 +57,7 @@ final class MessageFormats {
 
     static int of(Message.CoordinatePut m) {
         return max(
-                ofPut(m.command()),
+                ofPut(CommandCodec.layoutOf(m.command())),
                 when(m.bootId() != 0, Formats.BOOT_IDS),
                 when(m.isOffer(), Formats.OFFERS),
                 ofFence(m.fence()));
@@ -218,7 +218,7 @@ final class MessageFormats {
             case Action.Put value -> when(value.content().isOfDocument(), Formats.DOCUMENTS);
             case Action.Patch patch -> Change.appends(patch) ? Formats.LISTS : Formats.DOCUMENTS;
             case Action.ItemChange item -> Formats.ITEM_CHANGES;
-            case Action.Read read -> Formats.STRONG_BUCKETS;
+
             case Action.Restore restore -> Formats.RESTORES;
             case Action.Lock lock -> Formats.TRANSACTIONS;
             case Action.Trim trim -> trim.maxBytes() == 0 ? Formats.CHANGES : Formats.PACED_HISTORIES;
@@ -266,6 +266,9 @@ final class MessageFormats {
                     TIMEOUT,
                     OVERLOADED,
                     NO_MEMORY,
+                    UNSENT_CHANGES_FULL,
+                    HISTORY_BEHIND,
+                    BATCH_FULL,
                     IMPOSSIBLE_QUORUM,
                     STORAGE_FULL,
                     STORAGE_BROKEN,

@@ -53,7 +53,7 @@ final class MessageTypes {
                 .codec(QuorumCodec::writeDigest, QuorumCodec::readDigest),
         row(1, Message.CoordinatePut.class, Formats.FIRST, BY_SIZE)
                 .codec(QuorumCodec::writeForward, QuorumCodec::readForward)
-                .withSize(m -> SMALL_BYTES + QuorumCodec.payloadBytes(m.command()))
+                .withSize(m -> SMALL_BYTES + QuorumCodec.payloadBytes(CommandCodec.layoutOf(m.command())))
                 .withLaterFormats(MessageFormats::of),
         row(2, Message.CoordinatePutReply.class, Formats.FIRST, BY_SIZE)
                 .codec(QuorumCodec::writeForwardReply, QuorumCodec::readForwardReply)

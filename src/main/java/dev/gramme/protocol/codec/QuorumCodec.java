@@ -12,7 +12,7 @@ final class QuorumCodec {
     private QuorumCodec() {}
 
     static void writeForward(ByteWriter out, int format, Message.CoordinatePut m) {
-        CommandCodec.writePut(out.varint(m.id()), format, m.command());
+        CommandCodec.writeCommand(out.varint(m.id()), format, m.command());
         FieldCodec.writeFence(out, format, m.fence());
         if (format >= Formats.BOOT_IDS) {
             out.int64(m.bootId());
@@ -25,7 +25,7 @@ final class QuorumCodec {
     static Message.CoordinatePut readForward(ByteReader in, int format) {
         return new Message.CoordinatePut(
                 FieldCodec.readId(in),
-                CommandCodec.readPut(in, format),
+                CommandCodec.readCommand(in, format),
                 FieldCodec.readFence(in, format),
                 format >= Formats.BOOT_IDS ? in.int64("a run id") : 0,
                 format >= Formats.OFFERS ? in.int64("the end of an offer") : 0);

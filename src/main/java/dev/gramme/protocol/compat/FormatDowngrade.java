@@ -129,10 +129,11 @@ public final class FormatDowngrade {
         }
         if (understands < Formats.RETURNED_DOCUMENTS
                 && message instanceof Message.CoordinatePut put
-                && put.command().mode() instanceof WriteMode.AfterRead read
+                && put.command() instanceof PutCommand command
+                && command.mode() instanceof WriteMode.AfterRead read
                 && read.returnsValue()) {
             return new Message.CoordinatePut(
-                    put.id(), put.command().withMode(read.returningValue(false)), put.fence(), put.bootId());
+                    put.id(), command.withMode(read.returningValue(false)), put.fence(), put.bootId());
         }
         if (understands < Formats.DOTS && MessageCodec.formatOf(message) >= Formats.DOTS) {
             return convert(
@@ -167,8 +168,9 @@ public final class FormatDowngrade {
             UnaryOperator<PutCommand> puts,
             UnaryOperator<PutOutcome> outcomes) {
         return switch (message) {
-            case Message.CoordinatePut m ->
-                new Message.CoordinatePut(m.id(), puts.apply(m.command()), m.fence(), m.bootId(), m.offerEndMillis());
+            case Message.CoordinatePut m
+            when m.command() instanceof PutCommand put ->
+                new Message.CoordinatePut(m.id(), puts.apply(put), m.fence(), m.bootId(), m.offerEndMillis());
             case Message.CoordinatePutReply m -> new Message.CoordinatePutReply(m.id(), outcomes.apply(m.outcome()));
             case Message.ReplicaPut m ->
                 new Message.ReplicaPut(m.id(), m.key(), states.apply(m.state()), m.hintFor(), m.fence(), m.ring());

@@ -2,9 +2,9 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.Renewal;
@@ -95,8 +95,8 @@ public final class Admission {
     }
 
     /** Why no node can coordinate the put now; null if one may. */
-    public static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
-        Optional<Objection> objection = request.write() instanceof PutCommand put && Change.appends(put.action())
+    public static PutOutcome.@Nullable Failed refusal(CoordinatorRequest request, ClusterState cluster) {
+        Optional<Objection> objection = request.action() instanceof Action action && Change.appends(action)
                 ? objectionToLists(cluster)
                 : Optional.empty();
         if (request.quorum() == Quorum.LOCAL && objection.isEmpty()) {
@@ -109,7 +109,7 @@ public final class Admission {
             return failed(Failure.UNAVAILABLE, "an owner has not heard yet that the table was deleted: try again");
         }
         int replicas = cluster.view().topology().mostReplicas();
-        int w = request.write().options().w();
+        int w = request.options().w();
         // 0 means that the client has left W to the bucket.
         return w == 0 || QuorumRules.isPossible(w, replicas)
                 ? null
@@ -120,11 +120,11 @@ public final class Admission {
      * Whether the put is part of clearing out a deleted DynamoDB table, which this node still takes for live. It must
      * refuse the put, or it would add the delete to the table's change stream.
      */
-    private static boolean emptiesLiveTable(PutRequest request, ClusterState cluster) {
-        if (!(request.write() instanceof PutCommand put && TableBuckets.isOfEmptying(put.action()))) {
+    private static boolean emptiesLiveTable(CoordinatorRequest request, ClusterState cluster) {
+        if (!(request.action() instanceof Action action && TableBuckets.isOfEmptying(action))) {
             return false;
         }
-        BucketProperties bucket = cluster.bucket(put.key().bucket());
+        BucketProperties bucket = cluster.bucket(request.key().bucket());
         return bucket.table() != null && !bucket.isRetired();
     }
 
@@ -171,7 +171,7 @@ public final class Admission {
      * nodes with full disks if there would be enough with them.
      */
     public static PutOutcome.Failed tooFewNodes(
-            PutRequest request, int reachable, int needed, EventContext event, CoordinatorContext context) {
+            CoordinatorRequest request, int reachable, int needed, EventContext event, CoordinatorContext context) {
         event.out().count(MetricEvent.PUT_QUORUM_FAILED);
         List<NodeId> full = nodesWithFullDisks(request, event.cluster(), context);
         if (!full.isEmpty() && reachable + full.size() >= needed) {
@@ -199,7 +199,7 @@ public final class Admission {
 
     /** Returns the nodes that are up and could count for this put, but whose disks take no writes. */
     private static List<NodeId> nodesWithFullDisks(
-            PutRequest request, ClusterState cluster, CoordinatorContext context) {
+            CoordinatorRequest request, ClusterState cluster, CoordinatorContext context) {
         PreferenceList readable = cluster.forReads(request.partition());
         List<NodeId> nodes = new ArrayList<>(request.isStrict() ? List.of() : readable.spare());
         for (PreferenceList.Entry entry : readable.entries()) {

@@ -1,9 +1,7 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.request.ClientWrite;
-import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.CommandCodec;
@@ -20,16 +18,6 @@ import java.util.Map;
 public final class BundleSizes {
     /** Does not include the values that the client has sent, which have their own limit. */
     public static final long MAX_BYTES = 8 << 20;
-
-    /**
-     * Refuses a record for which the batch has no room. No other coordinator is tried, because it would store the
-     * record apart from those that were accepted. Do not reword the text: the forwarding node, which may run another
-     * version, recognises the refusal by it ({@code ForwardedCommand.isFinal}).
-     */
-    public static final PutOutcome.Failed FULL = new PutOutcome.Failed(
-            Failure.OVERLOADED,
-            "there is no memory to store this record together with the others of its key: send it again in a smaller"
-                    + " batch");
 
     /** Used only for lookups. */
     private final Map<Key, Long> bytesByKey = new HashMap<>();

@@ -18,12 +18,11 @@ public interface Proposer {
     void get(GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context);
 
     /**
-     * Tries to answer a forwarded read without a round, by comparing the owners' states. The read is a
-     * {@link PutRequest} because it was forwarded as a write that changes nothing.
+     * Tries to answer a forwarded read without a round, by comparing the owners' states.
      *
      * @return false if the read must be {@linkplain #propose proposed}
      */
-    boolean look(PutRequest read, EventContext event, CoordinatorContext context);
+    boolean look(CommandRequest read, EventContext event, CoordinatorContext context);
 
     /**
      * Carries out a command with the next round of its key.
@@ -32,7 +31,7 @@ public interface Proposer {
      * @return null if the command will be answered; otherwise why this node can't propose it
      */
     PutOutcome.@Nullable Failed propose(
-            PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context);
+            CommandRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context);
 
     /** Returns what a read finds if a majority holds this state; null if that still takes a round. */
     @Nullable

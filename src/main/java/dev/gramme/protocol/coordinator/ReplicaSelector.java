@@ -38,7 +38,7 @@ public final class ReplicaSelector {
      * <p>Owners in this site come before those of other sites, so each site has its own first owner of a document.
      * Within a site, slow owners come after the others.
      */
-    public static List<NodeId> coordinators(PutRequest request, EventContext event, CoordinatorContext context) {
+    public static List<NodeId> coordinators(CommandRequest request, EventContext event, CoordinatorContext context) {
         NodeId self = context.self();
         // The records of a batch need the same coordinator, whichever of them are in memory.
         boolean avoidsDisk = request.isStrong()
@@ -52,7 +52,8 @@ public final class ReplicaSelector {
         return nodes;
     }
 
-    static List<NodeId> coordinators(PutRequest request, ClusterState cluster, NodeId self, Predicate<NodeId> isSlow) {
+    static List<NodeId> coordinators(
+            CommandRequest request, ClusterState cluster, NodeId self, Predicate<NodeId> isSlow) {
         if (request.isStrong()) {
             return proposers(cluster.view(), request.partition(), isSlow);
         }
@@ -145,9 +146,9 @@ public final class ReplicaSelector {
 
     /** Returns the nodes that are up, with the client's preferred owner and then this node moved to the front. */
     private static List<NodeId> inPreferenceOrder(
-            PutRequest request, PreferenceList list, ClusterState cluster, NodeId self) {
+            CommandRequest request, PreferenceList list, ClusterState cluster, NodeId self) {
         Ring settled = cluster.view().topology().settled();
-        NodeId preferred = request.write().options().preferred();
+        NodeId preferred = request.options().preferred();
         List<NodeId> nodes =
                 new ArrayList<>(list.entries().size() + list.spare().size());
         for (PreferenceList.Entry entry : list.entries()) {

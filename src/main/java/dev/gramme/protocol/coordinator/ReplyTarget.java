@@ -92,8 +92,8 @@ public sealed interface ReplyTarget {
     }
 
     /**
-     * A get of a strong key on which the replicas disagree. Only the key's proposer can settle that, so the get was
-     * sent there as a put that changes nothing. Its outcome is converted back.
+     * A get of a strong key on which the replicas disagree. Only the key's proposer can settle that, and answers as it
+     * does for any command, so the outcome is converted.
      */
     record Reader(GetRequest.Requester requester) implements ReplyTarget {
         @Override

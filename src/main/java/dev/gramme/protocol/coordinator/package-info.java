@@ -10,8 +10,8 @@
  *
  * <ul>
  *   <li><b>A put</b> is coordinated by an owner of the key. If the client has asked another node, a
- *       {@code ForwardedCommand} passes it on. The coordinator's {@code PutOperation} creates the new version, sends it to
- *       the two other owners, and answers when two nodes have stored it. If an owner is down or silent,
+ *       {@code ForwardedCommand} passes it on. The coordinator's {@code PutOperation} creates the new version, sends
+ *       it to the two other owners, and answers when two nodes have stored it. If an owner is down or silent,
  *       {@code WritePlan} picks a fallback, which keeps the version as a hint.
  *   <li><b>A get</b> is coordinated by the node that the client has asked. Its {@code GetOperation} reads two replicas,
  *       asks a third if one of them is slow, returns the merged versions, and repairs stale replicas.

@@ -42,6 +42,25 @@ public final class InternalClient {
         client.get(command, then);
     }
 
+    /** Repeats a read after the failures for which the policy would repeat a write. */
+    public void get(GetCommand command, RetryPolicy policy, Now now, BiConsumer<GetOutcome, Now> then) {
+        sendGet(command, new Retries(policy, command.options().timeoutMillis(), now), now, then);
+    }
+
+    private void sendGet(GetCommand command, Retries retries, Now now, BiConsumer<GetOutcome, Now> then) {
+        client.get(command.withOptions(command.options().withTimeoutMillis(retries.leftMillis(now))), (outcome, at) -> {
+            if (outcome instanceof GetOutcome.Failed failed) {
+                retries.ended(
+                        new PutOutcome.Failed(failed.failure(), failed.detail()),
+                        at,
+                        later -> sendGet(command, retries, later, then),
+                        later -> then.accept(outcome, later));
+            } else {
+                then.accept(outcome, at);
+            }
+        });
+    }
+
     public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
         client.list(command, then);
     }
@@ -58,7 +77,17 @@ public final class InternalClient {
      *     attempt may have acted although the last one failed
      */
     public void put(PutCommand command, RetryPolicy policy, Now now, BiConsumer<PutOutcome, Now> then) {
-        new RetriedPut(command, policy, now, then).send(now);
+        sendPut(command, new Retries(policy, timeoutMillis(command), now), now, then);
+    }
+
+    private void sendPut(PutCommand command, Retries retries, Now now, BiConsumer<PutOutcome, Now> then) {
+        client.put(
+                command.withTimeoutMillis(retries.leftMillis(now)),
+                (outcome, at) -> retries.ended(
+                        outcome,
+                        at,
+                        later -> sendPut(command, retries, later, then),
+                        later -> then.accept(outcome, later)));
     }
 
     /** Returns the size of the value or change that a command carries. */
@@ -71,44 +100,30 @@ public final class InternalClient {
         return Math.min(command.options().timeoutMillis() + transferMillis, RequestOptions.MAX_TIMEOUT_MILLIS);
     }
 
-    private final class RetriedPut {
-        private final PutCommand command;
+    private final class Retries {
         private final RetryPolicy policy;
-        private final BiConsumer<PutOutcome, Now> then;
         private final Backoff backoff;
         private final long deadlineNanos;
         private int retries;
 
-        RetriedPut(PutCommand command, RetryPolicy policy, Now now, BiConsumer<PutOutcome, Now> then) {
-            this.command = command;
+        Retries(RetryPolicy policy, int timeoutMillis, Now now) {
             this.policy = policy;
-            this.then = then;
             this.backoff = new Backoff(policy.firstPauseMillis(), policy.maxPauseMillis());
-            this.deadlineNanos = now.nanos() + timeoutMillis(command) * EventContext.NANOS_PER_MILLI;
+            this.deadlineNanos = now.nanos() + timeoutMillis * EventContext.NANOS_PER_MILLI;
         }
 
-        void send(Now now) {
-            client.put(command.withTimeoutMillis((int) leftMillis(now)), this::ended);
-        }
-
-        private void ended(PutOutcome outcome, Now now) {
+        void ended(PutOutcome outcome, Now now, Consumer<Now> retry, Consumer<Now> answer) {
             long pauseMillis = backoff.nextMillis();
             if (!policy.isRetried().test(outcome) || retries == policy.maxRetries() || pauseMillis >= leftMillis(now)) {
-                then.accept(outcome, now);
+                answer.accept(now);
                 return;
             }
             retries++;
-            client.after((int) pauseMillis, later -> {
-                if (leftMillis(later) > 0) {
-                    send(later);
-                } else {
-                    then.accept(outcome, later);
-                }
-            });
+            client.after((int) pauseMillis, later -> (leftMillis(later) > 0 ? retry : answer).accept(later));
         }
 
-        private long leftMillis(Now now) {
-            return (deadlineNanos - now.nanos()) / EventContext.NANOS_PER_MILLI;
+        int leftMillis(Now now) {
+            return (int) ((deadlineNanos - now.nanos()) / EventContext.NANOS_PER_MILLI);
         }
     }
 }

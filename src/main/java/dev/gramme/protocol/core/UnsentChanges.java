@@ -5,8 +5,6 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -37,20 +35,6 @@ import org.jspecify.annotations.Nullable;
 public final class UnsentChanges {
     /** A key takes no writes while its value and its unsent changes have this size, and no value may be larger. */
     public static final int MAX_BYTES = 4 << 20;
-
-    /**
-     * Refuses a write because the key has reached {@link #MAX_BYTES}. Do not reword the text: the forwarding node,
-     * which may run another version, recognises the refusal by it ({@link #isBackpressure}).
-     */
-    public static final PutOutcome FULL = new PutOutcome.Failed(
-            Failure.OVERLOADED, "the key has 4 MiB of changes that its history has not published yet: try again soon");
-
-    /**
-     * Refuses a write because the publisher of the history is behind. Its text is fixed too, like that of
-     * {@link #FULL}.
-     */
-    public static final PutOutcome BEHIND = new PutOutcome.Failed(
-            Failure.OVERLOADED, "the bucket is written faster than its history is published: try again soon");
 
     /** Changes of this size nearly fill a page, which also has their new versions. */
     private static final int CROWDED_BYTES = 384 << 10;
@@ -185,11 +169,6 @@ public final class UnsentChanges {
 
     private static boolean isPublishable(@Nullable ValueChange change) {
         return change != null && !change.id().equals(AFTER_END);
-    }
-
-    /** Whether a refusal comes from a history, so that another proposer would not help. */
-    public static boolean isBackpressure(PutOutcome outcome) {
-        return outcome.equals(FULL) || outcome.equals(BEHIND);
     }
 
     /**

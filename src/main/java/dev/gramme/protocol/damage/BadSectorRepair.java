@@ -115,7 +115,7 @@ public final class BadSectorRepair {
                     reply instanceof Message.ReplicaPutReply answer ? answer.status() : ReplicaStatus.NOT_OWNER;
             if (status == ReplicaStatus.OK) {
                 missing--;
-            } else if (status != ReplicaStatus.OVERLOADED) {
+            } else if (status != ReplicaStatus.STILL_SCANNING) {
                 endRound(event);
             }
             if (missing == 0

@@ -34,7 +34,7 @@ public final class CopyWitness {
         @Nullable
         Key after;
 
-        ReplicaStatus result = ReplicaStatus.OVERLOADED;
+        ReplicaStatus result = ReplicaStatus.STILL_SCANNING;
         long expiryNanos;
 
         Scan(int partition) {
@@ -42,7 +42,7 @@ public final class CopyWitness {
         }
 
         boolean isRunning() {
-            return result == ReplicaStatus.OVERLOADED;
+            return result == ReplicaStatus.STILL_SCANNING;
         }
     }
 
@@ -70,7 +70,7 @@ public final class CopyWitness {
             scan.expiryNanos = event.nanosIn(KEEP_MILLIS);
             status = scan.result;
         }
-        if (status != ReplicaStatus.OK && status != ReplicaStatus.OVERLOADED) {
+        if (status != ReplicaStatus.OK && status != ReplicaStatus.STILL_SCANNING) {
             scans.remove(request.partition());
         }
         event.out().send(from, new Message.ReplicaPutReply(request.id(), status));

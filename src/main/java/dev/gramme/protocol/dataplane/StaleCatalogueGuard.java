@@ -3,6 +3,7 @@ package dev.gramme.protocol.dataplane;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.TableBuckets;
@@ -96,12 +97,12 @@ final class StaleCatalogueGuard {
     private static Message.@Nullable KeyReply refusalIfPlain(Message.KeyRequest request) {
         return switch (request) {
             case Message.CoordinatePut put ->
-                put.command().mode() instanceof Preconditions
+                !(put.command() instanceof PutCommand command) || command.mode() instanceof Preconditions
                         ? null
                         : new Message.CoordinatePutReply(put.id(), REFUSAL);
-            case Message.ReplicaPut put -> new Message.ReplicaPutReply(put.id(), ReplicaStatus.OVERLOADED);
+            case Message.ReplicaPut put -> new Message.ReplicaPutReply(put.id(), ReplicaStatus.BUCKET_IS_STRONG);
             case Message.ReplicaGet get ->
-                new Message.ReplicaGetReply(get.id(), ReplicaStatus.OVERLOADED, false, false, VersionSet.EMPTY);
+                new Message.ReplicaGetReply(get.id(), ReplicaStatus.BUCKET_IS_STRONG, false, false, VersionSet.EMPTY);
             case VoteRequest vote -> null;
             case Message.Requests several -> throw new IllegalArgumentException("not a single request: " + several);
         };

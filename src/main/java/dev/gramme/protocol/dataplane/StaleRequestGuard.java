@@ -1,8 +1,7 @@
 package dev.gramme.protocol.dataplane;
 
-import dev.gramme.model.request.Action;
-import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -92,11 +91,8 @@ public final class StaleRequestGuard {
         }
     }
 
-    boolean refuses(ClientWrite write) {
-        // Terms is the mode of a put to a strong key. A strong read also travels as such a put, and is no write.
-        boolean isStrong = write instanceof PutCommand put
-                && put.mode() instanceof Preconditions
-                && !(put.action() instanceof Action.Read);
+    boolean refuses(KeyCommand command) {
+        boolean isStrong = command instanceof PutCommand put && put.mode() instanceof Preconditions;
         return refused == Refused.ALL_WRITES || (isStrong && refused == Refused.STRONG_WRITES);
     }
 
@@ -104,7 +100,7 @@ public final class StaleRequestGuard {
     boolean admits(DataEvent event, Effects out) {
         switch (event) {
             case DataEvent.Put put when refuses(put.command()) -> out.putDone(put.request(), refuse(out));
-            case DataEvent.Renew renew when refuses(renew.renewal()) -> out.putDone(renew.request(), refuse(out));
+            case DataEvent.Renew renew when refused == Refused.ALL_WRITES -> out.putDone(renew.request(), refuse(out));
             default -> {
                 return true;
             }

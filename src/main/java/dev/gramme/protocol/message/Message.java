@@ -2,9 +2,9 @@ package dev.gramme.protocol.message;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -192,7 +192,7 @@ public sealed interface Message
     record Report(long id, Bytes json) implements ReportMessage {}
 
     /**
-     * Asks an owner to coordinate a put. {@code command.options().timeoutMillis()} is what is left of the deadline.
+     * Asks an owner to coordinate a put or a strong read. The command's timeout is what is left of the deadline.
      *
      * @param fence the sender's fence when it began the request ({@link dev.gramme.protocol.core.PurgeFences})
      * @param bootId the run of the receiver for which the request is meant, as in {@link MemberDescriptor#bootId}; 0 if
@@ -200,9 +200,9 @@ public sealed interface Message
      *     know whether it has already done so
      * @param offerEndMillis if not 0, the put is an offer, which the receiver must decline from this time of day on
      */
-    record CoordinatePut(long id, PutCommand command, PurgeFence fence, long bootId, long offerEndMillis)
+    record CoordinatePut(long id, KeyCommand command, PurgeFence fence, long bootId, long offerEndMillis)
             implements KeyRequest {
-        public CoordinatePut(long id, PutCommand command, PurgeFence fence, long bootId) {
+        public CoordinatePut(long id, KeyCommand command, PurgeFence fence, long bootId) {
             this(id, command, fence, bootId, 0);
         }
 

@@ -7,7 +7,7 @@ package dev.gramme.protocol.message;
 public enum ReplicaStatus {
     /** Done. A write is as durable as configured. */
     OK,
-    /** A queue is full, and nothing was done. */
+    /** Nothing was done, but the request may succeed later: a queue is full, or one of the aliases below applies. */
     OVERLOADED,
     /** The disk is full, and nothing was written. */
     STORAGE_FULL,
@@ -28,5 +28,19 @@ public enum ReplicaStatus {
     /** The node is configured never to purge tombstones. */
     NOT_COLLECTING,
     /** Like {@link #INCOMPLETE}, but the loss is certain, so a key that the answer lacks may well have existed. */
-    DAMAGED
+    DAMAGED;
+
+    // These share the number of OVERLOADED on the wire. The kind of request tells which is meant.
+
+    /** The witness of a repair has not read its whole partition yet. */
+    public static final ReplicaStatus STILL_SCANNING = OVERLOADED;
+
+    /** A listing must wait for the index of key names. */
+    public static final ReplicaStatus BUILDING_INDEX = OVERLOADED;
+
+    /** An exchange must wait for the Merkle tree. */
+    public static final ReplicaStatus BUILDING_TREE = OVERLOADED;
+
+    /** The sender of a plain get or put has not heard that the bucket is strong. */
+    public static final ReplicaStatus BUCKET_IS_STRONG = OVERLOADED;
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * with a hash of its versions.
  */
 public sealed interface TreeReply extends Message.KeyReply {
-    /** {@link ReplicaStatus#OVERLOADED} while the tree is being built; the request should be repeated later. */
+    /** {@link ReplicaStatus#BUILDING_TREE} while the tree is being built; the request should be repeated later. */
     ReplicaStatus status();
 
     /**

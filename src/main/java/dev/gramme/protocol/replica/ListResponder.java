@@ -189,7 +189,7 @@ final class ListResponder {
         try {
             return reply.get();
         } catch (IndexNotReadyException notYet) {
-            return request.refusal(ReplicaStatus.OVERLOADED);
+            return request.refusal(ReplicaStatus.BUILDING_INDEX);
         } catch (StoreBrokenException broken) {
             // The store reports the damage itself.
             return request.refusal(ReplicaStatus.STORAGE_BROKEN);

@@ -3,7 +3,6 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
@@ -14,10 +13,10 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Proposer;
-import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.ReadResult;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class takes the commands for which this node is the proposer, and runs at most one {@link Round} for each key
  * at a time. Commands that arrive during a round share the next one. Reads first try to do without a round
- * ({@link StrongRead}). Every command comes as a {@link PutRequest}, even a read.
+ * ({@link StrongRead}).
  *
  * <p>A command that can't proceed is <em>parked</em> here. That happens when:
  *
@@ -118,7 +117,7 @@ public final class LocalProposer implements Proposer {
 
     /** Tries to answer a read by comparing the owners' states, which writes nothing. Returns whether it has begun. */
     @Override
-    public boolean look(PutRequest read, EventContext event, CoordinatorContext context) {
+    public boolean look(CommandRequest read, EventContext event, CoordinatorContext context) {
         // While a round is changing the key, the read shares the next round instead.
         return !rounds.containsKey(read.key()) && StrongRead.look(read, this, event, context);
     }
@@ -130,10 +129,9 @@ public final class LocalProposer implements Proposer {
      */
     @Override
     public PutOutcome.@Nullable Failed propose(
-            PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
+            CommandRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
         // A trim that names no change only reads the unsent changes, so it may not need a round either.
-        boolean readsChanges =
-                ((PutCommand) request.write()).action() instanceof Action.Trim trim && trim.last() == null;
+        boolean readsChanges = request.action() instanceof Action.Trim trim && trim.last() == null;
         return readsChanges && look(request, event, context)
                 ? null
                 : proposeInRound(request, mayHaveActed, event, context);
@@ -150,7 +148,7 @@ public final class LocalProposer implements Proposer {
      * answered. Otherwise it returns the refusal, which the caller must handle.
      */
     PutOutcome.@Nullable Failed proposeInRound(
-            PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
+            CommandRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
         PutOutcome.Failed refusal = context.operations().isFull()
                 ? Admission.overloaded(event)
                 : refusal(request.partition(), event, context.self());
@@ -211,7 +209,7 @@ public final class LocalProposer implements Proposer {
     }
 
     void park(StrongCommand command) {
-        parked.computeIfAbsent(command.command().key(), key -> new ArrayList<>())
+        parked.computeIfAbsent(command.request().key(), key -> new ArrayList<>())
                 .add(command);
     }
 
@@ -219,7 +217,7 @@ public final class LocalProposer implements Proposer {
     List<StrongCommand> unpark(Key key) {
         List<StrongCommand> commands = Objects.requireNonNullElseGet(parked.remove(key), ArrayList::new);
         commands.removeIf(StrongCommand::isAnswered);
-        commands.sort(Comparator.comparingLong(command -> command.command().requestTime()));
+        commands.sort(Comparator.comparingLong(StrongCommand::requestTime));
         commands.forEach(StrongCommand::unparked);
         return commands;
     }
@@ -251,7 +249,7 @@ public final class LocalProposer implements Proposer {
 
     private void startRound(List<StrongCommand> commands, EventContext event, CoordinatorContext context) {
         Round round = new Round(commands, this, event, context);
-        rounds.put(commands.getFirst().command().key(), round);
+        rounds.put(commands.getFirst().request().key(), round);
         context.operations().add(round);
         round.begin(event);
         context.operations().stepped(round);
@@ -277,8 +275,8 @@ public final class LocalProposer implements Proposer {
      * Refuses clients' commands in a lost partition, where even a state that is left may not be the last one decided. A
      * restore is the remedy, and may have to wait for a release or a trim, so these three go ahead.
      */
-    PutOutcome.@Nullable Failed refusalIfLost(PutRequest request) {
-        Action action = ((PutCommand) request.write()).action();
+    PutOutcome.@Nullable Failed refusalIfLost(CommandRequest request) {
+        Action action = request.action();
         if (!acceptor.isLost(request.partition())
                 || action instanceof Action.Restore
                 || action instanceof Action.Release
@@ -290,7 +288,7 @@ public final class LocalProposer implements Proposer {
     }
 
     /** A new round would fail too, but only a command that is refused before its round goes on to another owner. */
-    private PutOutcome.@Nullable Failed refusalIfUnreadable(PutRequest request, NodeId self) {
+    private PutOutcome.@Nullable Failed refusalIfUnreadable(CommandRequest request, NodeId self) {
         return rounds.containsKey(request.key()) || acceptor.canRead(request.partition(), request.key())
                 ? null
                 : abstention(ReplicaStatus.STORAGE_BROKEN, self);
@@ -298,7 +296,7 @@ public final class LocalProposer implements Proposer {
 
     /** Full owners promise ballots but accept no values, so a round would leave the outcome of a put unknown. */
     private static PutOutcome.@Nullable Failed refusalIfFull(
-            PutRequest request, ClusterView view, CoordinatorContext context) {
+            CommandRequest request, ClusterView view, CoordinatorContext context) {
         if (!context.local().isWritable()) {
             return request.freesSpace() ? null : abstention(ReplicaStatus.STORAGE_FULL, context.self());
         }

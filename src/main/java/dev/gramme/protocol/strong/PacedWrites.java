@@ -1,6 +1,7 @@
 package dev.gramme.protocol.strong;
 
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
@@ -8,10 +9,8 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
-import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayDeque;
@@ -95,7 +94,7 @@ final class PacedWrites {
         if (gates.isEmpty() || !write.addsChange()) {
             return false;
         }
-        String bucket = write.command().key().bucket();
+        String bucket = write.request().key().bucket();
         ChangeStream stream = event.cluster().bucket(bucket).stream();
         Gate gate =
                 stream == null ? null : gates.get(new Shard(bucket, stream.id(), write.partition % stream.shards()));
@@ -113,12 +112,12 @@ final class PacedWrites {
     }
 
     private static int sizeBytes(StrongCommand write) {
-        return InternalClient.sizeBytes(write.command().action());
+        return write.request().valueBytes();
     }
 
     private static void refuse(StrongCommand write, EventContext event) {
         event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
-        write.answer(UnsentChanges.BEHIND, event);
+        write.answer(PutOutcome.HISTORY_BEHIND, event);
     }
 
     /** The writes that wait for one shard. It extends {@link Operation} only to get a timer. */
@@ -161,7 +160,7 @@ final class PacedWrites {
                 StrongCommand write = queue.remove();
                 if (isOpen || takePermit()) {
                     leaves(write);
-                    proposer.enqueue(write.command().key(), new ArrayList<>(List.of(write)), event, context);
+                    proposer.enqueue(write.request().key(), new ArrayList<>(List.of(write)), event, context);
                 } else if (write.mayWaitForHistory(event)) {
                     write.reportProgress(event);
                     queue.add(write);

@@ -46,7 +46,7 @@ final class RepeatedWrite {
      * the writes in flight, whose clients would otherwise not learn which number they have drawn from a counter.
      */
     static Bytes answerOf(PutCommand command, Content written) {
-        boolean hasDocument = ((Preconditions) command.mode()).returnsValue()
+        boolean hasDocument = command.preconditions().returnsValue()
                 && command.action() instanceof Action.Patch patch
                 && !PlainDocument.isRenewal(patch);
         if (!hasDocument && command.action().expiresMillis() == 0) {
@@ -84,7 +84,7 @@ final class RepeatedWrite {
                 new PutOutcome.Failed(Failure.CONDITION_FAILED, before + "its condition did not hold");
             case CHANGE_REFUSED ->
                 new PutOutcome.Failed(Failure.CHANGE_REFUSED, before + "the value did not allow the change");
-            case DONE -> outcomeOfSuccess((Preconditions) command.mode());
+            case DONE -> outcomeOfSuccess(command.preconditions());
         };
     }
 

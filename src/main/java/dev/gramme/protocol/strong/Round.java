@@ -102,8 +102,8 @@ final class Round extends Operation {
     private long pollOpenedNanos;
 
     Round(List<StrongCommand> commands, LocalProposer proposer, EventContext event, CoordinatorContext context) {
-        super(commands.getFirst().command().key(), commands.getFirst().partition, event);
-        this.key = commands.getFirst().command().key();
+        super(commands.getFirst().request().key(), commands.getFirst().partition, event);
+        this.key = commands.getFirst().request().key();
         this.commands = commands;
         this.proposer = proposer;
         this.acceptor = proposer.acceptor();
@@ -195,7 +195,7 @@ final class Round extends Operation {
         if (phase == Phase.PREPARING) {
             // If a hedge has won, the transaction may be over, and its late lock would block the key until the sweep.
             commands.stream()
-                    .filter(command -> command.command().action() instanceof Action.Lock)
+                    .filter(command -> command.request().action() instanceof Action.Lock)
                     .forEach(lock -> lock.declineIfOfferEnded(event));
         }
         if (endIfUnwanted(event)) {

@@ -5,10 +5,11 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.put.ForwardedCommand;
@@ -24,8 +25,8 @@ import dev.gramme.protocol.core.MetricEvent;
  */
 final class StrongCommand extends Operation {
 
-    private final PutRequest request;
-    private final PutCommand command;
+    private final CommandRequest request;
+
     private final CoordinatorContext context;
     private final LocalProposer proposer;
 
@@ -71,27 +72,28 @@ final class StrongCommand extends Operation {
     private boolean answered;
 
     StrongCommand(
-            PutRequest request,
+            CommandRequest request,
             boolean mayHaveActed,
             LocalProposer proposer,
             EventContext event,
             CoordinatorContext context) {
         super(request.key(), request.partition(), event);
-        this.request = request;
-        this.command = context.local().withRequestTime((PutCommand) request.write(), event);
+        PutCommand dated =
+                request.command() instanceof PutCommand put ? context.local().withRequestTime(put, event) : null;
+        this.request = dated == null ? request : request.with(dated);
         this.mayHaveActed = mayHaveActed;
         this.context = context;
         this.proposer = proposer;
         this.arrivedNanos = event.nanos();
-        this.dateMillis = Math.min(command.dateMillis(), event.now().wallMillis());
+        this.dateMillis = Math.min(
+                dated == null ? Long.MAX_VALUE : dated.dateMillis(), event.now().wallMillis());
         this.patientUntilNanos = event.nanosIn(waitMillis());
         // The wait for a change stream ends while the write is still fresh.
         this.waitsForHistoryUntilNanos = Math.min(
                 event.nanosIn(event.cluster().retryWindow().freshMillis() * 4L / 5),
                 event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
         this.reportNanos = patientUntilNanos;
-        this.beganNanos =
-                request.deadlineNanos() - request.write().options().timeoutMillis() * EventContext.NANOS_PER_MILLI;
+        this.beganNanos = request.deadlineNanos() - request.options().timeoutMillis() * EventContext.NANOS_PER_MILLI;
         this.mayMoveAtOnce =
                 request.replyTarget() instanceof ReplyTarget.Peer sender ? sender.isOffer() : !mayHaveActed;
         if (request.replyTarget() instanceof ReplyTarget.Peer sender && sender.isOffer()) {
@@ -114,7 +116,7 @@ final class StrongCommand extends Operation {
     }
 
     private boolean waitsForLock(EventContext event) {
-        return !(command.action() instanceof Action.Lock lock) || (lock.waits() && event.nanos() < patientUntilNanos);
+        return !(request.action() instanceof Action.Lock lock) || (lock.waits() && event.nanos() < patientUntilNanos);
     }
 
     private void park(EventContext event) {
@@ -124,8 +126,8 @@ final class StrongCommand extends Operation {
 
     /** Whether parked commands may go on after this one, because it is a release or a trim. */
     boolean freesKey() {
-        return command.action() instanceof Action.Release
-                || (command.action() instanceof Action.Trim trim && trim.last() != null);
+        return request.action() instanceof Action.Release
+                || (request.action() instanceof Action.Trim trim && trim.last() != null);
     }
 
     /**
@@ -134,14 +136,14 @@ final class StrongCommand extends Operation {
      * wait.
      */
     boolean addsChange() {
-        Action action = command.action();
-        return !(action instanceof Action.Repeatable)
+        Action action = request.action();
+        return !(request.isRead() || action instanceof Action.Repeatable)
                 || action instanceof Action.Lock
                 || action instanceof Action.Restore;
     }
 
     boolean isCoveredByLease() {
-        return proposer.historyLeases().covers(command.key(), arrivedNanos);
+        return proposer.historyLeases().covers(request.key(), arrivedNanos);
     }
 
     boolean mayWaitForHistory(EventContext event) {
@@ -164,13 +166,18 @@ final class StrongCommand extends Operation {
         reportProgress(event);
     }
 
-    PutCommand command() {
-        return command;
+    CommandRequest request() {
+        return request;
+    }
+
+    /** Orders the commands that have waited, by hybrid logical time. */
+    long requestTime() {
+        return request.command() instanceof PutCommand put ? put.requestTime() : HybridLogicalClock.firstOf(dateMillis);
     }
 
     PutOutcome carryOut(StrongKeyMachine machine, EventContext event) {
         // After a purge since the restore began, it could bring back a value whose tombstone is gone.
-        if (command.action() instanceof Action.Restore restore
+        if (request.action() instanceof Action.Restore restore
                 && restore.fence().isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             return new PutOutcome.Failed(Failure.UNAVAILABLE, "tombstones were purged since the restore began");
         }
@@ -178,7 +185,7 @@ final class StrongCommand extends Operation {
         if (proposer.refusalIfLost(request) instanceof PutOutcome.Failed lost) {
             return lost;
         }
-        return machine.carryOut(command, dateMillis, answers);
+        return machine.carryOut(request.command(), dateMillis, answers);
     }
 
     /** Whether the receiver of the answer may at once read other keys, as a listing does, and so need the disk. */
@@ -222,7 +229,9 @@ final class StrongCommand extends Operation {
 
     /** Whether the command is proposed and returns an item, which another proposer may be unable to tell. */
     private boolean holdsResult() {
-        return !answers.all().isEmpty() && ProposedItemWrite.returnsItem(command.action());
+        return !answers.all().isEmpty()
+                && request.action() instanceof Action action
+                && ProposedItemWrite.returnsItem(action);
     }
 
     /** Hands back an offer that has ended, since its sender may have turned to another proposer. */
@@ -253,7 +262,7 @@ final class StrongCommand extends Operation {
      */
     void answer(PutOutcome outcome, EventContext event) {
         if (freesKey()) {
-            proposer.retryParked(command.key(), event);
+            proposer.retryParked(request.key(), event);
         }
         if (answered) {
             return;
@@ -297,14 +306,14 @@ final class StrongCommand extends Operation {
         }
         // All parked commands of the key try again together. This also removes an answered one from their list.
         if (isParked && (answered || event.nanos() >= retryNanos)) {
-            proposer.enqueue(command.key(), proposer.unpark(command.key()), event, context);
+            proposer.enqueue(request.key(), proposer.unpark(request.key()), event, context);
         }
     }
 
     @Override
     public void describeWait(Wait.Observer observer) {
         if (retryNanos != NEVER) {
-            observer.waits(command.key(), hasMetLock ? Wait.LOCK : Wait.QUEUE);
+            observer.waits(request.key(), hasMetLock ? Wait.LOCK : Wait.QUEUE);
         }
     }
 

@@ -9,6 +9,8 @@ import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -148,10 +150,8 @@ public final class StrongKeyMachine {
     /**
      * Applies one command to the state, and returns its outcome. Every success is a {@code Written}, even that of a
      * read or a lock.
-     *
-     * @param command with {@link Preconditions} as its mode
      */
-    public PutOutcome carryOut(PutCommand command) {
+    public PutOutcome carryOut(KeyCommand command) {
         return carryOut(command, wallMillis, new ProposedAnswers());
     }
 
@@ -161,7 +161,19 @@ public final class StrongKeyMachine {
      * @param dateMillis no copy of the command was carried out before this time
      * @param proposed receives the command's answer, and has those of its earlier proposals
      */
-    PutOutcome carryOut(PutCommand command, long dateMillis, ProposedAnswers proposed) {
+    PutOutcome carryOut(KeyCommand command, long dateMillis, ProposedAnswers proposed) {
+        return switch (command) {
+            case GetCommand get -> read();
+            case PutCommand put -> apply(put, dateMillis, proposed);
+        };
+    }
+
+    private PutOutcome read() {
+        accepted = null;
+        return outcomes.written(current, /* returnsValue= */ true);
+    }
+
+    private PutOutcome apply(PutCommand command, long dateMillis, ProposedAnswers proposed) {
         if (requests.mayHaveForgotten(wallMillis - dateMillis)
                 && !isSafeWhenLate(command)
                 && requests.find(command, proposed) == null) {
@@ -174,7 +186,6 @@ public final class StrongKeyMachine {
             accepted = null;
         }
         return switch (command.action()) {
-            case Action.Read read -> outcomes.written(current, /* returnsValue= */ true);
             case Action.Put put -> writeOnce(command, proposed, () -> put(put, command, proposed));
             case Action.Patch patch -> writeOnce(command, proposed, () -> patch(patch, command, proposed));
             case Action.ItemChange change -> writeOnce(command, proposed, () -> changeItem(change, command, proposed));
@@ -182,7 +193,7 @@ public final class StrongKeyMachine {
             when command.key().bucket().equals(Catalogue.TRANSACTIONS) ->
                 restoreTransaction(versionOf(restore.state()));
             case Action.Restore restore -> restore(restore);
-            case Action.Lock asked -> lock(asked, ((Preconditions) command.mode()).returnsValue());
+            case Action.Lock asked -> lock(asked, command.preconditions().returnsValue());
             case Action.Release release -> release(release, command.requestTime());
             case Action.Trim trim -> trim(trim);
         };
@@ -209,7 +220,7 @@ public final class StrongKeyMachine {
      */
     private PutOutcome lock(Action.Lock asked, boolean showsValue) {
         if (lock == null && unsent.isFull(current)) {
-            return UnsentChanges.FULL;
+            return PutOutcome.UNSENT_CHANGES_FULL;
         } else if (lock == null) {
             lock = new KeyLock(asked.transaction(), asked.attempt(), dots.get());
         } else if (!lock.attempt().equals(asked.attempt())) {
@@ -255,7 +266,7 @@ public final class StrongKeyMachine {
             return LOCKED;
         }
         if (unsent.isFull(current)) {
-            return UnsentChanges.FULL;
+            return PutOutcome.UNSENT_CHANGES_FULL;
         }
         try {
             unsent.checkSize(versionOf(restore.state()).content());
@@ -295,7 +306,7 @@ public final class StrongKeyMachine {
 
     /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */
     private PutOutcome writeOnce(PutCommand command, ProposedAnswers proposed, Supplier<PutOutcome> write) {
-        Preconditions preconditions = (Preconditions) command.mode();
+        Preconditions preconditions = command.preconditions();
         RecentRequests.Earlier earlier = requests.find(command, proposed);
         if (earlier != null) {
             RepeatedWrite repeated = new RepeatedWrite(command, earlier, current, outcomes);
@@ -306,7 +317,7 @@ public final class StrongKeyMachine {
             return LOCKED;
         }
         if (unsent.isFull(current)) {
-            return UnsentChanges.FULL;
+            return PutOutcome.UNSENT_CHANGES_FULL;
         }
         if (requests.isFull()) {
             return new PutOutcome.Failed(
@@ -339,7 +350,7 @@ public final class StrongKeyMachine {
         Bytes answer = RepeatedWrite.answerOf(command, current.content());
         proposed.add(answer);
         requests.add(command, RecentRequests.Result.DONE, answer, RepeatedWrite.keptOf(answer, command));
-        return outcomes.written(current, ((Preconditions) command.mode()).returnsValue());
+        return outcomes.written(current, command.preconditions().returnsValue());
     }
 
     private PutOutcome changeItem(Action.ItemChange change, PutCommand command, ProposedAnswers proposed) {

@@ -2,20 +2,17 @@ package dev.gramme.protocol.strong;
 
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
-import dev.gramme.model.request.Preconditions;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
@@ -42,12 +39,12 @@ import org.jspecify.annotations.Nullable;
  * state, and has promised nothing beyond it, that state is decided, and is the answer.
  *
  * <p>Otherwise a write may be in flight, and the proposer runs a full {@link Round} for the read, as for a write that
- * changes nothing. This is why a read is represented as a {@link PutCommand} from the start.
+ * changes nothing.
  *
  * <p>A publisher reads a key's unsent changes in the same way, with an {@link Action.Trim} that removes nothing.
  */
 final class StrongRead extends Operation {
-    private final PutRequest request;
+    private final CommandRequest request;
     private final LocalProposer proposer;
     private final Acceptor acceptor;
     private final CoordinatorContext context;
@@ -82,7 +79,7 @@ final class StrongRead extends Operation {
     private boolean isOvertaken;
     private boolean over;
 
-    private StrongRead(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
+    private StrongRead(CommandRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         super(request.key(), request.partition(), event);
         ClusterView view = event.cluster().view();
         this.request = request;
@@ -119,20 +116,20 @@ final class StrongRead extends Operation {
             EventContext event,
             CoordinatorContext context) {
         event.out().count(MetricEvent.GET_COORDINATED);
-        PutCommand read = new PutCommand(
-                command.key(), CausalContext.EMPTY, 0, new Action.Read(), command.options(), 0, Preconditions.NONE);
-        PutRequest request = PutRequest.of(new ReplyTarget.Reader(requester), read, event);
+
+        CommandRequest request = CommandRequest.of(new ReplyTarget.Reader(requester), command, event);
         boolean isSlowHere = context.hedging().isSlow(context.self(), event.nanos())
                 || context.ownDisk().isBypassed(command.key(), event.cluster());
         if (isSlowHere || !look(request, proposer, event, context)) {
-            Coordinator.put(request, event, context);
+            Coordinator.route(request, event, context);
         }
     }
 
     /**
      * Returns whether the read has begun here. That needs an owner that could propose, although its disk may be full.
      */
-    static boolean look(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
+    static boolean look(
+            CommandRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         ClusterView view = event.cluster().view();
         if (context.operations().isFull()
                 || !view.isCurrent()
@@ -165,7 +162,7 @@ final class StrongRead extends Operation {
             return false;
         }
         ownDigest = StateDigest.of(own);
-        if (((PutCommand) request.write()).action() instanceof Action.Trim trim && !findChanges(trim, event)) {
+        if (request.action() instanceof Action.Trim trim && !findChanges(trim, event)) {
             return false;
         }
         WriteId writeId = cast.writeId();
@@ -247,7 +244,7 @@ final class StrongRead extends Operation {
         context.operations().stepped(this);
         // A get that began here is routed to the key's proposer. Any other read has reached its proposer already.
         if (request.replyTarget() instanceof ReplyTarget.Reader) {
-            Coordinator.put(request, event, context);
+            Coordinator.route(request, event, context);
         } else {
             PutOutcome.Failed refusal = proposer.proposeInRound(request, /* mayHaveActed= */ false, event, context);
             if (refusal != null) {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.transaction;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -100,7 +101,7 @@ final class LockedKeys {
 
     /** Whether the operation depends on the bytes of the old value. A put or a delete needs at most its version. */
     static boolean needsValue(Transaction.Operation operation) {
-        return !(operation.command().action() instanceof Action.Put);
+        return !(operation.command() instanceof PutCommand put && put.action() instanceof Action.Put);
     }
 
     /** Returns the size of the key's stored value. */
@@ -121,8 +122,9 @@ final class LockedKeys {
     long memoryBytes() {
         long written = inKeyOrder.stream()
                 .filter(Transaction.Operation::writes)
-                .mapToLong(operation ->
-                        InternalClient.sizeBytes(operation.command().action()) + readBytes(operation))
+                .mapToLong(operation -> operation.command() instanceof PutCommand put
+                        ? InternalClient.sizeBytes(put.action()) + readBytes(operation)
+                        : 0)
                 .sum();
         long returnedValue = (long) inKeyOrder.size() * LockedValue.MAX_UNASKED_BYTES;
         return Math.max(returnedValue, readBytes()) + 2 * Math.min(written, Transaction.MAX_BYTES);

@@ -30,7 +30,7 @@ final class StoredOutcome {
         switch (outcome) {
             case PutOutcome.Written written -> writeWritten(out.u8(WRITTEN), written);
             case PutOutcome.Failed failed ->
-                out.u8(FAILED).u8(failed.failure().ordinal()).text(failed.detail());
+                out.u8(FAILED).u8(failed.failure().reported().ordinal()).text(failed.detail());
             case PutOutcome.Indeterminate unknown ->
                 out.u8(INDETERMINATE)
                         .count(unknown.acks())

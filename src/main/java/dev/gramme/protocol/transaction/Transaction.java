@@ -1,15 +1,14 @@
 package dev.gramme.protocol.transaction;
 
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.Preconditions;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.CausalContext;
 import java.util.Arrays;
 import java.util.List;
 
@@ -32,14 +31,12 @@ public record Transaction(
     private static final int HASH_BYTES = 16;
 
     /**
-     * @param command as for a single key, with its conditions as {@link Preconditions}. Strong keys take all commands
-     *     in this form, even reads
+     * @param command as for a single key, with its conditions as {@link Preconditions}
      * @param writes false if only the outcome of the command counts, as for a read or a check
      */
-    public record Operation(PutCommand command, boolean writes) {
+    public record Operation(KeyCommand command, boolean writes) {
         public static Operation get(Key key) {
-            PutCommand read = new PutCommand(key, CausalContext.EMPTY, 0, new Action.Read(), RequestOptions.DEFAULT);
-            return new Operation(read.withMode(Preconditions.NONE), false);
+            return new Operation(new GetCommand(key, RequestOptions.DEFAULT), false);
         }
 
         public Key key() {

@@ -2,6 +2,8 @@ package dev.gramme.protocol.transaction;
 
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -17,6 +19,7 @@ import dev.gramme.protocol.core.FanOut;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.RetryPolicy;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,10 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends the commands of a transaction or of its recovery, each to one strong key, as a client of this node would.
  *
- * <p>Every command travels as a {@link PutCommand} and succeeds with {@code Written}, even a read, because a strong key
- * runs all its commands through the same Paxos code. A result is in the outcome's {@code returnedValue} content. All
- * commands are idempotent, so they are retried a few times after transient failures. Of two callbacks, {@code then}
- * runs after a success, and {@code otherwise} after a failure.
+ * <p>All commands are idempotent, so they are retried a few times after transient failures. Of two callbacks,
+ * {@code then} runs after a success, and {@code otherwise} after a failure.
  */
 final class TransactionClient {
     /**
@@ -79,17 +80,20 @@ final class TransactionClient {
     }
 
     /**
-     * Sends any command to a strong key.
+     * Sends a write, a lock or a release to a strong key.
      *
      * @param preconditions the conditions of the command, and whether its outcome shows the value
      * @param requestTime the timestamp of the command, by the hybrid logical clock; 0 for now
      */
     void send(Key key, Action action, Preconditions preconditions, long requestTime, Consumer<PutOutcome> then) {
-        RequestOptions options = RequestOptions.DEFAULT
-                .withTimeoutMillis(Math.clamp(timeoutMillis.getAsLong(), 1, RequestOptions.MAX_TIMEOUT_MILLIS))
-                .withTtlSeconds(TimeToLive.UNLIMITED);
+        RequestOptions options = options().withTtlSeconds(TimeToLive.UNLIMITED);
         PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, action, options, requestTime, preconditions);
         client.put(command, RETRIES, node.now(), (outcome, now) -> then.accept(outcome));
+    }
+
+    private RequestOptions options() {
+        return RequestOptions.DEFAULT.withTimeoutMillis(
+                Math.clamp(timeoutMillis.getAsLong(), 1, RequestOptions.MAX_TIMEOUT_MILLIS));
     }
 
     static boolean isRefused(PutOutcome outcome, Failure why) {
@@ -98,11 +102,11 @@ final class TransactionClient {
 
     /** Reads the current version of a strong key, which may be a tombstone. */
     void readVersion(Key key, Consumer<Version> then, Consumer<PutOutcome> otherwise) {
-        send(key, new Action.Read(), Preconditions.NONE, 0, outcome -> {
-            if (outcome instanceof PutOutcome.Written written && written.returnedValue() != null) {
-                then.accept(new Version(written.dot(), written.time(), written.returnedValue()));
-            } else {
-                otherwise.accept(outcome);
+        client.get(new GetCommand(key, options()), RETRIES, node.now(), (outcome, now) -> {
+            switch (outcome) {
+                case GetOutcome.Read read -> then.accept(StrongKeyMachine.versionOf(read.versions()));
+                case GetOutcome.Failed failed ->
+                    otherwise.accept(new PutOutcome.Failed(failed.failure(), failed.detail()));
             }
         });
     }

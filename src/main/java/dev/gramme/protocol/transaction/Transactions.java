@@ -171,7 +171,10 @@ public final class Transactions {
     private static Transaction withExpiries(Transaction asked, Catalogue buckets, Now now) {
         List<Transaction.Operation> operations = new ArrayList<>();
         for (Transaction.Operation operation : asked.operations()) {
-            PutCommand command = operation.command();
+            if (!(operation.command() instanceof PutCommand command)) {
+                operations.add(operation);
+                continue;
+            }
             BucketProperties bucket = LockedKeys.bucketOf(command.key(), buckets);
             long expires = command.action().expiresMillis() != 0
                     ? command.action().expiresMillis()

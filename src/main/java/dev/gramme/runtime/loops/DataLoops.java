@@ -51,6 +51,11 @@ public final class DataLoops implements RequestCoordinator {
                 .ask(request -> new DataEvent.Put(request, command), PutOutcome.Failed::new, context -> trace);
     }
 
+    Uni<GetOutcome> get(GetCommand command, RequestTrace trace) {
+        return ofKey(command.key())
+                .ask(request -> new DataEvent.Get(request, command), GetOutcome.Failed::new, context -> trace);
+    }
+
     @Override
     public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
         return ofKey(commands.getFirst().key()).putTogether(commands);

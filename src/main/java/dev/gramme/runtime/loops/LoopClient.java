@@ -62,7 +62,11 @@ final class LoopClient implements LocalClient {
 
     @Override
     public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
-        send(coordinator.get(command), then, why -> new GetOutcome.Failed(Failure.UNAVAILABLE, why));
+        awaitGet(coordinator.get(command), then);
+    }
+
+    void awaitGet(Uni<GetOutcome> get, BiConsumer<GetOutcome, Now> then) {
+        send(get, then, why -> new GetOutcome.Failed(Failure.UNAVAILABLE, why));
     }
 
     @Override

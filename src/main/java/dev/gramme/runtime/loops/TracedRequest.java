@@ -100,14 +100,9 @@ final class TracedRequest<T> implements Consumer<T> {
         return true;
     }
 
-    /**
-     * Only writes wait for a transaction's lock. Two other actions on strong keys travel as puts, and never wait: a
-     * read that needs the owners to agree first, and the release of a lock.
-     */
+    /** Only writes wait for a transaction's lock. Its release travels as a put too, and never waits. */
     private boolean mayWaitForLock() {
-        return request instanceof DataEvent.Put put
-                && !(put.command().action() instanceof Action.Read
-                        || put.command().action() instanceof Action.Release);
+        return request instanceof DataEvent.Put put && !(put.command().action() instanceof Action.Release);
     }
 
     /** The best guess for a request that has timed out. Listings are not sampled, and wait for replicas. */

@@ -14,9 +14,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Measures where one transaction waits, for the slow log of {@code gramme top}. A transaction locks and writes its keys
- * by sending puts through a {@link LocalClient}. This one passes everything on to the real client, except for the puts,
- * which it sends with the {@link RequestTrace} of the HTTP request attached. Not thread-safe.
+ * Measures where one transaction waits, for the slow log of {@code gramme top}. This {@link LocalClient} passes
+ * everything on to the real one, except for gets and puts, which it sends with the {@link RequestTrace} of the HTTP
+ * request attached. Not thread-safe.
  */
 final class TracedTransaction implements LocalClient {
     private final LoopClient client;
@@ -51,7 +51,7 @@ final class TracedTransaction implements LocalClient {
 
     @Override
     public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
-        client.get(command, then);
+        client.awaitGet(loops.get(command, trace), then);
     }
 
     @Override

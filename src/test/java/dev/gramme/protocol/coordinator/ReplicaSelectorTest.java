@@ -34,7 +34,7 @@ class ReplicaSelectorTest {
                         .withQuorum(strict ? Quorum.STRICT : Quorum.SLOPPY)
                         .withTimeoutMillis(1_000)
                         .withPreferred(preferred));
-        PutRequest request = new PutRequest(new ReplyTarget.Client(1), command, FiveNodes.PARTITION, 2, 0);
+        CommandRequest request = new CommandRequest(new ReplyTarget.Client(1), command, FiveNodes.PARTITION, 2, 0);
         return ReplicaSelector.coordinators(request, FiveNodes.without(), self, node -> false);
     }
 

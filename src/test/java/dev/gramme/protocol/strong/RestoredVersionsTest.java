@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -21,6 +23,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +43,11 @@ class RestoredVersionsTest {
         VersionSet state = VersionSet.EMPTY;
 
         PutOutcome run(Action action, Preconditions preconditions) {
+            return run(time -> new PutCommand(
+                    Key.of("b", "k"), CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT, time, preconditions));
+        }
+
+        PutOutcome run(LongFunction<KeyCommand> command) {
             wallMillis += 1_000;
             long time = HybridLogicalClock.firstOf(wallMillis);
             StrongKeyMachine machine = new StrongKeyMachine(
@@ -50,8 +58,7 @@ class RestoredVersionsTest {
                     () -> new Dot(7, ++counter),
                     RetryWindow.DEFAULT,
                     wallMillis);
-            PutOutcome outcome = machine.carryOut(new PutCommand(
-                    Key.of("b", "k"), CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT, time, preconditions));
+            PutOutcome outcome = machine.carryOut(command.apply(time));
             state = machine.proposal(new Ballot(time, 7, 1));
             return outcome;
         }
@@ -112,7 +119,7 @@ class RestoredVersionsTest {
         }
 
         String read() {
-            run(new Action.Read(), Preconditions.NONE);
+            run(time -> new GetCommand(Key.of("b", "k"), RequestOptions.DEFAULT));
             return StrongKeyMachine.versionOf(state).content().value().text();
         }
     }

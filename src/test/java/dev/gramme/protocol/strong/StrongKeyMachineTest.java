@@ -12,6 +12,8 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -94,8 +96,12 @@ class StrongKeyMachineTest {
     }
 
     private PutOutcome alone(long seconds, Action action) {
+        return alone(seconds, command(action));
+    }
+
+    private PutOutcome alone(long seconds, KeyCommand command) {
         StrongKeyMachine machine = machine(seconds);
-        Message sent = new Message.CoordinatePut(1, command(action), PurgeFence.NONE, 0);
+        Message sent = new Message.CoordinatePut(1, command, PurgeFence.NONE, 0);
         Message.CoordinatePut received = (Message.CoordinatePut) MessageCodec.decode(MessageCodec.encode(sent));
         assertEquals(sent, received);
         PutOutcome outcome = machine.carryOut(received.command());
@@ -141,7 +147,7 @@ class StrongKeyMachineTest {
         lease(0, 1);
         Dot lock = lock(1, 1);
 
-        alone(10, new Action.Read());
+        alone(10, new GetCommand(KEY, RequestOptions.DEFAULT));
         assertEquals("worker 1", value());
         alone(10, new Action.Release(lock, null));
         assertEquals("", value());
@@ -155,7 +161,7 @@ class StrongKeyMachineTest {
         for (int i = 0; i < 4; i++) {
             assertEquals(PutOutcome.Written.class, put.apply(i).getClass());
         }
-        assertEquals(UnsentChanges.FULL, put.apply(4));
+        assertEquals(PutOutcome.UNSENT_CHANGES_FULL, put.apply(4));
 
         for (int trims = 0; trims < 2; trims++) {
             Content returnedValue = ((PutOutcome.Written) alone(0, new Action.Trim(null))).returnedValue();

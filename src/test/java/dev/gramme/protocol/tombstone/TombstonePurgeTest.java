@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.model.request.Action;
-import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -224,8 +223,7 @@ class TombstonePurgeTest {
         nodes.bucket(KEY.bucket(), ConflictPolicy.STRONG);
         List<Message> answers = new ArrayList<>();
         nodes.lost = flight -> flight.to().equals(nodes.nonOwner(KEY)) && answers.add(flight.message());
-        PutCommand read = new PutCommand(
-                KEY, CausalContext.EMPTY, 0, new Action.Read(), RequestOptions.DEFAULT, 0, Preconditions.NONE);
+        GetCommand read = new GetCommand(KEY, RequestOptions.DEFAULT);
 
         nodes.deliver(nodes.nonOwner(KEY), owners.get(0), new Message.CoordinatePut(77, read, PurgeFence.NONE, 0));
 

@@ -7,6 +7,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -95,7 +96,7 @@ final class TransactionNodes {
         return Sweep.unfinished(key, states.getOrDefault(key, VersionSet.EMPTY));
     }
 
-    PutOutcome apply(PutCommand command) {
+    PutOutcome apply(KeyCommand command) {
         Key key = command.key();
         KeyLock before = lockAt(key);
         StrongKeyMachine decision = new StrongKeyMachine(
@@ -183,7 +184,7 @@ final class TransactionNodes {
 
         @Override
         public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
-            throw new AssertionError(command);
+            after(ROUND_MILLIS, now -> then.accept(((PutOutcome.Written) apply(command)).asRead(), now));
         }
 
         @Override

@@ -46,18 +46,9 @@ public final class UnreliableClient implements LocalClient, Transactions.Node {
 
     @Override
     public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
-        Consumer<Now> send = now -> process.put(command, outcome -> after(0, at -> then.accept(outcome, at)));
-        if (node.cluster().measuresLatencies()) {
-            send.accept(node.now());
-            return;
-        }
-        if (random.chance(STALLED_SHARE)) {
-            stalled++;
-            after(Sweep.PATIENCE_MILLIS + random.below(900), send.andThen(now -> stalled--));
-        } else {
-            send.accept(node.now());
-        }
-        if (random.chance(command.action() instanceof Action.Release ? 10 * COPIED_SHARE : COPIED_SHARE)) {
+        sendOrStall(now -> process.put(command, outcome -> after(0, at -> then.accept(outcome, at))));
+        if (!node.cluster().measuresLatencies()
+                && random.chance(command.action() instanceof Action.Release ? 10 * COPIED_SHARE : COPIED_SHARE)) {
             after(random.below(500), now -> process.put(command, ignored -> {}));
         }
     }
@@ -71,7 +62,16 @@ public final class UnreliableClient implements LocalClient, Transactions.Node {
 
     @Override
     public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
-        throw new UnsupportedOperationException();
+        sendOrStall(now -> process.get(command, outcome -> after(0, at -> then.accept(outcome, at))));
+    }
+
+    private void sendOrStall(Consumer<Now> send) {
+        if (!node.cluster().measuresLatencies() && random.chance(STALLED_SHARE)) {
+            stalled++;
+            after(Sweep.PATIENCE_MILLIS + random.below(900), send.andThen(now -> stalled--));
+        } else {
+            send.accept(node.now());
+        }
     }
 
     @Override

@@ -173,10 +173,11 @@ final class RequestMutants {
     static final class DatesForwardedPutsAnew implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut m))) {
+            if (!(event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut m)
+                    && m.command() instanceof PutCommand put)) {
                 return event;
             }
-            PutCommand put = m.command();
+
             PutCommand now = new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), put.options());
             return new DataEvent.Received(from, new Message.CoordinatePut(m.id(), now, m.fence(), m.bootId()));
         }

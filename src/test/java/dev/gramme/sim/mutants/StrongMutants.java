@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
@@ -73,10 +74,11 @@ final class StrongMutants {
         @Override
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
+                            && put.command() instanceof PutCommand command
                     ? new DataEvent.Received(
                             from,
                             new Message.CoordinatePut(
-                                    put.id(), put.command().withRequestTime(0, 0), put.fence(), put.bootId()))
+                                    put.id(), command.withRequestTime(0, 0), put.fence(), put.bootId()))
                     : event;
         }
     }

@@ -235,7 +235,8 @@ public final class TransactionMutants {
         @Override
         public Event event(NodeId self, Event event) {
             isWriting = event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
-                    && put.command().action() instanceof Action.Patch;
+                    && put.command() instanceof PutCommand command
+                    && command.action() instanceof Action.Patch;
             return event;
         }
 

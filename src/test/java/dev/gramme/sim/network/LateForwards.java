@@ -1,5 +1,6 @@
 package dev.gramme.sim.network;
 
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.Timeline;
@@ -29,8 +30,8 @@ public final class LateForwards {
 
     /** Runs {@code transmit} now, or after the message's delay. */
     void pass(Message message, Runnable transmit) {
-        Bytes key = message instanceof Message.CoordinatePut put
-                ? put.command().action().idempotencyKey()
+        Bytes key = message instanceof Message.CoordinatePut put && put.command() instanceof PutCommand command
+                ? command.action().idempotencyKey()
                 : Bytes.EMPTY;
         if (delayNanos.remove(key) instanceof Long nanos) {
             held.put(key, transmit);

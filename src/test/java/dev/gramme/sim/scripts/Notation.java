@@ -1,6 +1,7 @@
 package dev.gramme.sim.scripts;
 
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
@@ -53,7 +54,10 @@ final class Notation {
     String message(Message message) {
         return switch (message) {
             case Message.CoordinatePut put ->
-                "coordinate " + content(CommandCodec.contentOf(put.command().action()));
+                "coordinate "
+                        + (put.command() instanceof PutCommand command
+                                ? content(CommandCodec.contentOf(command.action()))
+                                : "read");
             case Message.CoordinatePutReply reply -> outcome(reply.outcome());
             case Message.ReplicaPut put ->
                 "put " + state(put.state()) + (put.hintFor() == null ? "" : " as a hint for " + name(put.hintFor()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -51,7 +52,7 @@ class HedgedForwardsTest {
         }
     };
 
-    private static PutCommand asFirst(PutCommand command) {
+    private static KeyCommand asFirst(KeyCommand command) {
         return command.withOptions(command.options().withCopy(RequestOptions.Copy.FIRST));
     }
 

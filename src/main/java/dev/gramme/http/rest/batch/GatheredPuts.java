@@ -62,7 +62,7 @@ final class GatheredPuts extends RequestContext {
                 carriedStates,
                 part -> part.take(2L * carriedBytes)
                         ? gather(command)
-                        : Uni.createFrom().item(BundleSizes.FULL));
+                        : Uni.createFrom().item(PutOutcome.BATCH_FULL));
     }
 
     private Uni<PutOutcome> gather(PutCommand command) {

@@ -23,6 +23,7 @@ import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -179,19 +180,19 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
         if (!isCommitted) {
             return Reply.of(424, Reply.Ending.REJECTED);
         }
-        boolean isGet = operation.command().action() instanceof Action.Read;
+        boolean isGet = operation.command() instanceof GetCommand;
         GetOutcome.Read shown = ((PutOutcome.Written) outcome).asRead();
         if (shown != null && (isGet || !shown.visible().values().isEmpty())) {
             return KvReplies.of(shown, DocumentWrites.read(request), contexts);
         }
-        if (isGet) {
+        if (!(operation.command() instanceof PutCommand command)) {
             return ProblemReply.of(
                     Problem.of(ProblemKind.VALUE_NOT_KEPT, "a retry returns only small values"), request.uri());
         }
-        boolean isPut = operation.command().action() instanceof Action.Put put
-                && !put.content().tombstone();
+        boolean isPut =
+                command.action() instanceof Action.Put put && !put.content().tombstone();
         return operation.writes() && (isPut || request.mayRead())
-                ? KvReplies.of(outcome, operation.command(), request.uri(), contexts, KvWrites.noContent())
+                ? KvReplies.of(outcome, command, request.uri(), contexts, KvWrites.noContent())
                 : KvWrites.noContent();
     }
 }

@@ -16,6 +16,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.BundleSizes;
+import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.IncompleteReplicas;
@@ -137,7 +138,7 @@ public final class Coordinator {
             event.out().putDone(client, new PutOutcome.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED));
             return;
         }
-        put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
+        route(CommandRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
     }
 
     /** Whether the write could be acknowledged and yet be lost, if the clock that has dated it is behind. */
@@ -148,7 +149,7 @@ public final class Coordinator {
 
     /** Another part of this loop writes a key. {@code then} must not begin other requests. */
     public void put(Consumer<PutOutcome> then, PutCommand command, EventContext event) {
-        put(PutRequest.of(new ReplyTarget.Local(then), command, event), event, context);
+        route(CommandRequest.of(new ReplyTarget.Local(then), command, event), event, context);
     }
 
     /**
@@ -168,10 +169,10 @@ public final class Coordinator {
     }
 
     /**
-     * Coordinates a put here if this node is the best candidate. Forwards it if another node is, or if this node
+     * Coordinates a command here if this node is the best candidate. Forwards it if another node is, or if this node
      * refuses it for a reason that need not hold elsewhere.
      */
-    public static void put(PutRequest request, EventContext event, CoordinatorContext context) {
+    public static void route(CommandRequest request, EventContext event, CoordinatorContext context) {
         PutOutcome.Failed refusal = context.operations().isFull()
                 ? Admission.overloaded(event)
                 : Admission.refusal(request, event.cluster());
@@ -195,7 +196,7 @@ public final class Coordinator {
         if (refusal == null) {
             return;
         }
-        if (ForwardedCommand.isFinal(refusal)) {
+        if (refusal.failure().isFinal()) {
             request.answer(refusal, event);
         } else {
             ForwardedCommand.start(request, candidates, isBestHere, refusal, event, context);
@@ -204,13 +205,11 @@ public final class Coordinator {
 
     /** Returns null if the put has begun here; else why nothing was written. */
     private static PutOutcome.@Nullable Failed begin(
-            PutRequest request, EventContext event, CoordinatorContext context) {
-        if (request.isStrong()) {
+            CommandRequest request, EventContext event, CoordinatorContext context) {
+        if (!(request.asPlainPut() instanceof PutRequest put)) {
             return context.proposer().propose(request, /* mayHaveActed= */ false, event, context);
         }
-        return context.sharedVersions().enqueue(request, event, context)
-                ? null
-                : PutOperation.start(request, event, context);
+        return context.sharedVersions().enqueue(put, event, context) ? null : PutOperation.start(put, event, context);
     }
 
     /**
@@ -224,7 +223,13 @@ public final class Coordinator {
             request.answer(
                     new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket has just become strong: try again"), event);
         } else if (objection.isEmpty() || !renewal.movesExpiry()) {
-            coordinateHere(request, event);
+            PutOutcome.Failed refusal = Admission.refusal(request, event.cluster());
+            if (refusal == null) {
+                refusal = PutOperation.start(request, event, context);
+            }
+            if (refusal != null) {
+                request.refuse(refusal, context, event);
+            }
         } else {
             request.answer(
                     new PutOutcome.Failed(Failure.UNAVAILABLE, objection.get().reason()), event);
@@ -246,16 +251,16 @@ public final class Coordinator {
     public void coordinatePut(NodeId from, Message.CoordinatePut message, EventContext event) {
         if (!forwardedPuts.turnsAway(from, message, event)) {
             ReplyTarget peer = new ReplyTarget.Peer(from, message.id(), message.offerEndMillis());
-            PutRequest request = PutRequest.of(peer, message.command(), event);
+            CommandRequest request = CommandRequest.of(peer, message.command(), event);
             if (!Offers.declines(request, event, context)) {
                 coordinateHere(request, event);
             }
         }
     }
 
-    private void coordinateHere(PutRequest request, EventContext event) {
+    private void coordinateHere(CommandRequest request, EventContext event) {
         PutOutcome.Failed refusal = Admission.refusal(request, event.cluster());
-        // A read of a strong key is forwarded like a put. It needs no round of votes if the owners' states agree.
+        // A read of a strong key needs no round of votes if the owners' states agree.
         if (request.isRead() && context.proposer().look(request, event, context)) {
             return;
         }

@@ -68,9 +68,6 @@ final class ListOperation extends Operation {
     /** The pages of owners that may have lost part of the partition. */
     private final List<ListReply> incomplete = new ArrayList<>();
 
-    /**
-     * Whether an owner has answered {@code OVERLOADED}, which here means that it is still building its index of keys.
-     */
     private boolean isAnyBuildingIndex;
 
     private boolean isAnyDamaged;
@@ -217,7 +214,7 @@ final class ListOperation extends Operation {
                 }
                 incomplete.add(reply);
             }
-            default -> isAnyBuildingIndex |= reply.status() == ReplicaStatus.OVERLOADED;
+            default -> isAnyBuildingIndex |= reply.status() == ReplicaStatus.BUILDING_INDEX;
         }
     }
 

@@ -1,15 +1,14 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.model.request.Action;
-import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.compat.OlderProposers;
+import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -21,13 +20,10 @@ import org.jspecify.annotations.Nullable;
 /** Sends a {@link ForwardedCommand} to candidates, and knows which of them have it and which may still get it. */
 final class ForwardCandidates {
     private final Operation put;
-    private final PutRequest request;
-    private final PutCommand command;
+    private final CommandRequest request;
+    private final ForwardRules rules;
     private final CoordinatorContext context;
     private final boolean isHedgeable;
-
-    /** The size of the value if the key is strong; otherwise 0. */
-    private final int proposedBytes;
 
     private final List<ForwardAttempt> silent = new ArrayList<>(2);
 
@@ -39,18 +35,23 @@ final class ForwardCandidates {
 
     private final long beganNanos;
 
+    private boolean hasSent;
     private boolean triesNoMore;
     private boolean mayHaveActed;
 
     ForwardCandidates(
-            Operation put, PutRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
+            Operation put, CommandRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
         this.put = put;
         this.request = request;
-        this.command = (PutCommand) request.write();
+        this.rules = ForwardRules.of(request, context.limits());
         this.context = context;
         this.isHedgeable = Offers.suit(request, event.cluster(), context);
-        this.proposedBytes = request.isStrong() ? Offers.valueBytes(command.action()) : 0;
+
         this.beganNanos = beganNanos;
+    }
+
+    boolean hasSent() {
+        return hasSent;
     }
 
     boolean isHedgeable() {
@@ -79,7 +80,7 @@ final class ForwardCandidates {
     void stopWaitingFor(ForwardAttempt attempt) {
         silent.remove(attempt);
         context.latency().ended(attempt.node);
-        context.latency().addProposedBytes(attempt.node, -proposedBytes);
+        context.latency().addProposedBytes(attempt.node, -rules.proposedBytes());
     }
 
     /** Notes that a candidate has answered with an unknown outcome. */
@@ -131,14 +132,9 @@ final class ForwardCandidates {
     }
 
     /** Returns the put for the next coordinator, which says whether an earlier one may have written it. */
-    PutRequest nextCopy(EventContext event) {
+    CommandRequest nextCopy(EventContext event) {
         return (mayHaveActed || !silent.isEmpty()) && isRemembered(event)
-                ? new PutRequest(
-                        request.replyTarget(),
-                        as(RequestOptions.Copy.FURTHER),
-                        request.partition(),
-                        request.needed(),
-                        request.deadlineNanos())
+                ? request.with(as(RequestOptions.Copy.FURTHER))
                 : request;
     }
 
@@ -158,28 +154,29 @@ final class ForwardCandidates {
         return !request.isStrong() && event.cluster().remembersResentWrites(request.key());
     }
 
-    private PutCommand as(RequestOptions.Copy copy) {
-        return command.withOptions(command.options().withCopy(copy));
+    private KeyCommand as(RequestOptions.Copy copy) {
+        return request.command().withOptions(request.options().withCopy(copy));
     }
 
     ForwardAttempt send(NodeId candidate, EventContext event) {
         // A second request to the same node has an id of its own, or it would count as a duplicate.
         boolean isRepeated = declined.contains(candidate);
         long id = isRepeated ? context.operations().furtherId(put, event) : put.id;
-        ForwardAttempt attempt = new ForwardAttempt(candidate, id, request, event, context);
+        ForwardAttempt attempt = new ForwardAttempt(candidate, id, rules, request.deadlineNanos(), event, context);
         ClusterView view = event.cluster().view();
         // A burst delays a healthy proposer as one large value does, and a rival would multiply its traffic.
         boolean isInBurst = request.isStrong()
-                && context.latency().addProposedBytes(candidate, proposedBytes) > Offers.MAX_HEDGED_BYTES;
+                && context.latency().addProposedBytes(candidate, rules.proposedBytes()) > Offers.MAX_HEDGED_BYTES;
         boolean isOffer = isHedgeable && !isInBurst && !isRepeated && view.understands(candidate, Formats.OFFERS);
         long offerEndMillis = isOffer ? attempt.offer(event) : 0;
-        PutCommand copy = (PutCommand) nextCopy(event).write();
+        KeyCommand copy = nextCopy(event).command();
+        hasSent = true;
         tried.add(candidate);
         silent.add(attempt);
         context.latency().sent(candidate);
 
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
-        PutCommand rest = copy.withTimeoutMillis((int) leftMillis);
+        KeyCommand rest = copy.withOptions(copy.options().withTimeoutMillis((int) leftMillis));
 
         // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
         // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
@@ -190,7 +187,7 @@ final class ForwardCandidates {
 
     /** From this time on the candidate must not get the command, not even from the transport's queue. */
     private long freshUntilNanos(NodeId candidate, EventContext event) {
-        return request.isStrong() && !(command.action() instanceof Action.Repeatable)
+        return rules.mustBeFresh()
                 ? OlderProposers.lastSendNanos(
                         candidate,
                         beganNanos,

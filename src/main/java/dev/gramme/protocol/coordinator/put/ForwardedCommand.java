@@ -2,14 +2,13 @@ package dev.gramme.protocol.coordinator.put;
 
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.KeyLock;
-import dev.gramme.protocol.coordinator.BundleSizes;
+import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.PutRequest;
@@ -17,10 +16,10 @@ import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,33 +40,38 @@ public final class ForwardedCommand extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
             new PutOutcome.Failed(Failure.UNAVAILABLE, "no node that can coordinate the put can be reached");
 
+    private enum Phase {
+        /** The only silent candidate has an offer, so a hedge follows at {@code hedgeNanos}. */
+        OFFERED,
+        /** The next candidate is tried at {@code retryNanos}. */
+        WAITING,
+        /** Only an answer, a new view or the deadline can lead on. */
+        NO_CANDIDATE_LEFT,
+        /** The outcome is held back while another copy may still be taken. */
+        DECIDED,
+        /** The client has its answer, or an operation at this node has taken over. */
+        ENDED
+    }
+
     private record Decision(PutOutcome outcome, ForwardAttempt winner) {}
 
-    private final PutRequest request;
-    private final PutCommand command;
+    private final CommandRequest request;
+
     private final CoordinatorContext context;
     private final ForwardCandidates candidates;
 
-    private boolean isForwarded;
+    private Phase phase = Phase.NO_CANDIDATE_LEFT;
+    private long hedgeNanos;
+    private long retryNanos;
     private boolean isHedged;
-
-    /** {@link #NEVER} unless the only silent candidate has an offer. */
-    private long hedgeNanos = NEVER;
-
-    /** The outcome, while it is held back until {@link #releaseNanos}. */
-    private @Nullable Decision decided;
-
-    /** When the next candidate is tried; {@link #NEVER} if there was none left to try. */
-    private long retryNanos = NEVER;
+    private @Nullable Decision decision;
     /** The client's answer if every candidate refuses or can't be reached. */
     private PutOutcome.Failed refusal;
     /** Set if a candidate may have written the put. It then takes precedence over any refusal. */
     private PutOutcome.@Nullable Indeterminate indeterminate;
 
-    private boolean answered;
-
     private ForwardedCommand(
-            PutRequest request,
+            CommandRequest request,
             PutOutcome.Failed refusal,
             long beganNanos,
             EventContext event,
@@ -77,7 +81,7 @@ public final class ForwardedCommand extends Operation {
                 request.partition(),
                 event.cluster().purgeFences().fence(request.partition()));
         this.request = request;
-        this.command = (PutCommand) request.write();
+
         this.refusal = refusal;
         this.context = context;
         this.candidates = new ForwardCandidates(this, request, beganNanos, event, context);
@@ -89,7 +93,7 @@ public final class ForwardedCommand extends Operation {
      * @param refusal the client's answer if no candidate can be reached
      */
     public static void start(
-            PutRequest request,
+            CommandRequest request,
             List<NodeId> nodes,
             boolean isRefusedHere,
             PutOutcome.Failed refusal,
@@ -107,7 +111,8 @@ public final class ForwardedCommand extends Operation {
      *
      * @param beganNanos when the command began here
      */
-    public static void takeOver(PutRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
+    public static void takeOver(
+            CommandRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
         ForwardedCommand put = new ForwardedCommand(request, UNREACHABLE, beganNanos, event, context);
         put.mayHaveActed(context.self() + " has a slow disk");
         put.candidates.declined(context.self());
@@ -136,15 +141,14 @@ public final class ForwardedCommand extends Operation {
      * answers the client, unless a silent candidate may still reply.
      */
     private void tryNext(List<NodeId> nodes, EventContext event) {
-        retryNanos = NEVER;
-        hedgeNanos = NEVER;
+        phase = Phase.NO_CANDIDATE_LEFT;
         for (NodeId candidate : nodes) {
             if (!candidates.mayTry(candidate, event)) {
                 continue;
             }
             if (!candidate.equals(context.self())) {
-                event.out().count(isForwarded ? MetricEvent.PUT_FORWARD_RETRIED : MetricEvent.PUT_FORWARDED);
-                isForwarded = true;
+                event.out().count(candidates.hasSent() ? MetricEvent.PUT_FORWARD_RETRIED : MetricEvent.PUT_FORWARDED);
+
                 forward(candidate, event);
                 return;
             }
@@ -167,19 +171,20 @@ public final class ForwardedCommand extends Operation {
         PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
         if (refused != null) {
             refused(refused);
+            return false;
         }
-        answered = refused == null;
-        return answered;
+        phase = Phase.ENDED;
+        return true;
     }
 
     /** Coordinates the put at this node. Returns null if it has begun; else why nothing was written. */
     private PutOutcome.@Nullable Failed startHere(EventContext event) {
-        if (request.isStrong()) {
+        if (!(candidates.nextCopy(event).asPlainPut() instanceof PutRequest copy)) {
             // The flag tells the proposer that another owner may have applied the write already.
             return context.proposer()
                     .propose(request, !candidates.silent().isEmpty() || indeterminate != null, event, context);
         }
-        PutRequest copy = candidates.nextCopy(event);
+
         // The table must not fill up between two records of a batch.
         return request.key().isRecord()
                 ? context.operations().admitted(() -> PutOperation.start(copy, event, context))
@@ -188,7 +193,8 @@ public final class ForwardedCommand extends Operation {
 
     private void forward(NodeId candidate, EventContext event) {
         ForwardAttempt attempt = candidates.send(candidate, event);
-        hedgeNanos = attempt.isOffer() && candidates.silent().size() == 1 ? attempt.openUntilNanos() : NEVER;
+        phase = attempt.isOffer() && candidates.silent().size() == 1 ? Phase.OFFERED : Phase.WAITING;
+        hedgeNanos = attempt.openUntilNanos();
         retryNanos = event.nanosIn(attempt.timeoutMillis(event));
     }
 
@@ -224,10 +230,10 @@ public final class ForwardedCommand extends Operation {
     @Override
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
         ForwardAttempt attempt = candidates.attemptAt(from);
-        if (answered || attempt == null || attempt.id != reply.id()) {
+        if (isFinished() || attempt == null || attempt.id != reply.id()) {
             return;
         }
-        if (decided != null) {
+        if (phase == Phase.DECIDED) {
             stopWaitingFor(attempt);
             wake(event);
         } else if (reply instanceof Message.Outdated) {
@@ -278,7 +284,8 @@ public final class ForwardedCommand extends Operation {
             context.hedging().overtaken(candidates.silent().getFirst().node, event.nanos());
         }
         stopWaitingFor(winner);
-        decided = new Decision(outcome, winner);
+        phase = Phase.DECIDED;
+        decision = new Decision(outcome, winner);
         wake(event);
     }
 
@@ -296,16 +303,16 @@ public final class ForwardedCommand extends Operation {
         if (reply.mayHaveActed()) {
             mayHaveActed(attempt.node + " has handed the write back");
         }
-        if (event.nanos() >= hedgeNanos) {
+        if (phase == Phase.OFFERED && event.nanos() >= hedgeNanos) {
             hedge(event);
         }
-        boolean isHedgeInFlight = !candidates.silent().getLast().equals(attempt) && retryNanos != NEVER;
+        boolean isHedgeInFlight = !candidates.silent().getLast().equals(attempt) && phase != Phase.NO_CANDIDATE_LEFT;
         if (reply.isSlow()) {
             context.hedging().overtaken(attempt.node, event.nanos());
         }
         candidates.declined(attempt.node);
         stopWaitingFor(attempt);
-        if (event.nanos() < request.deadlineNanos() && !answered && !isHedgeInFlight) {
+        if (event.nanos() < request.deadlineNanos() && !isFinished() && !isHedgeInFlight) {
             List<NodeId> nodes = ReplicaSelector.coordinators(request, event, context);
             tryNext(reply.isSlow() ? candidates.healthyOwnersFirst(nodes, event) : nodes, event);
         }
@@ -313,7 +320,7 @@ public final class ForwardedCommand extends Operation {
 
     @Override
     public void undeliverable(NodeId to, EventContext event) {
-        if (!answered && decided == null && candidates.attemptAt(to) instanceof ForwardAttempt attempt) {
+        if (isUndecided() && candidates.attemptAt(to) instanceof ForwardAttempt attempt) {
             // The refusal of a node that has answered says more.
             if (refusal.equals(UNREACHABLE)) {
                 refusal = new PutOutcome.Failed(Failure.UNAVAILABLE, to + " can't be reached");
@@ -330,7 +337,7 @@ public final class ForwardedCommand extends Operation {
 
     private void refused(PutOutcome.Failed failed) {
         refusal = failed;
-        if (isFinal(failed)) {
+        if (failed.failure().isFinal()) {
             candidates.tryNoMore();
         }
     }
@@ -340,24 +347,15 @@ public final class ForwardedCommand extends Operation {
         return false;
     }
 
-    /**
-     * Whether the client gets this refusal, and no other candidate is tried. That is so if the request itself is at
-     * fault, and for three kinds of overload that another coordinator must not work around: {@link UnsentChanges#FULL},
-     * {@link UnsentChanges#BEHIND} and {@link BundleSizes#FULL}.
-     *
-     * <p>On the wire, a refusal is only a {@link Failure} and a text, and these three share {@link Failure#OVERLOADED}
-     * with ordinary overload. So they are recognised by comparison with the constants that their senders use. Their
-     * texts are part of the wire format, and {@code FinalRefusalsTest} pins them.
-     */
-    public static boolean isFinal(PutOutcome.Failed refusal) {
-        return refusal.failure().isSameEverywhere()
-                || UnsentChanges.isBackpressure(refusal)
-                || refusal.equals(BundleSizes.FULL);
+    private boolean isUndecided() {
+        return phase != Phase.DECIDED && phase != Phase.ENDED;
     }
 
     private void stopWaitingFor(ForwardAttempt attempt) {
         candidates.stopWaitingFor(attempt);
-        hedgeNanos = NEVER;
+        if (phase == Phase.OFFERED) {
+            phase = Phase.WAITING;
+        }
     }
 
     /** The candidate will not write the put any more: tries the next one, if there is time. */
@@ -373,10 +371,9 @@ public final class ForwardedCommand extends Operation {
     /** Tries the next candidate at once if all silent ones are suspected or down, or if none was left before. */
     @Override
     public void viewChanged(EventContext event) {
-        boolean hasRunOutOfCandidates = retryNanos == NEVER;
-        if (!answered
-                && decided == null
-                && (hasRunOutOfCandidates
+
+        if (isUndecided()
+                && (phase == Phase.NO_CANDIDATE_LEFT
                         || candidates.silentNodes().noneMatch(event.cluster().view()::isReadable))) {
             tryNext(event);
         }
@@ -384,20 +381,19 @@ public final class ForwardedCommand extends Operation {
 
     @Override
     public void wake(EventContext event) {
-        if (answered) {
+        if (event.nanos() < wakeNanos()) {
             return;
         }
-        if (decided != null) {
-            if (event.nanos() >= releaseNanos()) {
-                candidates.remind(decided.winner, event);
-                answer(decided.outcome, event);
-            }
+        if (phase == Phase.DECIDED) {
+            Decision decided = Objects.requireNonNull(decision);
+            candidates.remind(decided.winner, event);
+            answer(decided.outcome, event);
         } else if (event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
             answerIndeterminate("no answer from " + candidates.silentNodes().toList() + " before the deadline", event);
         } else if (event.nanos() >= retryNanos) {
             timedOut(event);
-        } else if (event.nanos() >= hedgeNanos) {
+        } else {
             hedge(event);
         }
     }
@@ -419,7 +415,7 @@ public final class ForwardedCommand extends Operation {
     }
 
     private void answer(PutOutcome outcome, EventContext event) {
-        answered = true;
+        phase = Phase.ENDED;
         if (outcome instanceof PutOutcome.Failed failed) {
             request.refuse(failed, context, event);
         } else {
@@ -429,22 +425,28 @@ public final class ForwardedCommand extends Operation {
 
     @Override
     public void describeWait(Wait.Observer observer) {
-        KeyLock lock = request.isStrong() ? observer.knownLock(command.key()) : null;
+        KeyLock lock = request.isStrong() ? observer.knownLock(request.key()) : null;
         boolean isLockedOut = lock != null
-                && !(command.action() instanceof Action.Lock own
+                && !(request.action() instanceof Action.Lock own
                         && own.attempt().equals(lock.attempt()));
         observer.waits(
-                command.key(), isLockedOut ? Wait.LOCK : Wait.forSilent(candidates.silentNodes(), context.self()));
+                request.key(), isLockedOut ? Wait.LOCK : Wait.forSilent(candidates.silentNodes(), context.self()));
     }
 
     @Override
     public long wakeNanos() {
-        return decided != null ? releaseNanos() : Math.min(Math.min(hedgeNanos, retryNanos), request.deadlineNanos());
+        return switch (phase) {
+            case OFFERED -> Math.min(Math.min(hedgeNanos, retryNanos), request.deadlineNanos());
+            case WAITING -> Math.min(retryNanos, request.deadlineNanos());
+            case NO_CANDIDATE_LEFT -> request.deadlineNanos();
+            case DECIDED -> releaseNanos();
+            case ENDED -> NEVER;
+        };
     }
 
     @Override
     public boolean isFinished() {
-        return answered;
+        return phase == Phase.ENDED;
     }
 
     @Override

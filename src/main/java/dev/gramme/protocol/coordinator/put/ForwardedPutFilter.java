@@ -1,6 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.model.request.Action;
+import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
@@ -90,7 +90,7 @@ public final class ForwardedPutFilter {
                 ? fences.minimumMergeFence(partition)
                 : fences.minimumHintFence(partition);
         // A read of a strong key brings no value along.
-        if (message.fence().isAtLeast(minimum) || message.command().action() instanceof Action.Read) {
+        if (message.fence().isAtLeast(minimum) || message.command() instanceof GetCommand) {
             return false;
         }
         event.out().count(MetricEvent.OUTDATED_REFUSED);

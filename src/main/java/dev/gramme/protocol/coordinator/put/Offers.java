@@ -3,12 +3,10 @@ package dev.gramme.protocol.coordinator.put;
 import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
-import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -33,9 +31,12 @@ public final class Offers {
     private Offers() {}
 
     /** Whether the sender may hedge this put, which must have just begun. */
-    static boolean suit(PutRequest request, ClusterState cluster, CoordinatorContext context) {
-        Action action = ((PutCommand) request.write()).action();
-        if (action instanceof Action.Restore || valueBytes(action) > MAX_HEDGED_BYTES) {
+    static boolean suit(CommandRequest request, ClusterState cluster, CoordinatorContext context) {
+        if (!(request.command() instanceof PutCommand put)) {
+            return true;
+        }
+        Action action = put.action();
+        if (action instanceof Action.Restore || request.valueBytes() > MAX_HEDGED_BYTES) {
             return false;
         }
         // Only the proposer that has applied the write is sure to know its result.
@@ -52,18 +53,8 @@ public final class Offers {
         return action instanceof Action.Repeatable || !action.idempotencyKey().isEmpty();
     }
 
-    static int valueBytes(Action action) {
-        Bytes value = switch (action) {
-            case Action.Put put -> put.content().value();
-            case Action.ItemChange item -> item.write();
-            case Action.Patch patch -> patch.change();
-            case Action.Repeatable other -> CommandCodec.contentOf(other).value();
-        };
-        return value.size();
-    }
-
     /** Declines an offer that has ended, or that would wait for this node's slow disk. Returns whether it did. */
-    public static boolean declines(PutRequest request, EventContext event, CoordinatorContext context) {
+    public static boolean declines(CommandRequest request, EventContext event, CoordinatorContext context) {
         if (!(request.replyTarget() instanceof ReplyTarget.Peer sender) || !sender.isOffer()) {
             return false;
         }
@@ -76,7 +67,7 @@ public final class Offers {
         return false;
     }
 
-    private static long latestMillis(PutRequest request, EventContext event, CoordinatorContext context) {
+    private static long latestMillis(CommandRequest request, EventContext event, CoordinatorContext context) {
         ReadResult held =
                 request.isStrong() ? null : context.local().read(request.partition(), request.key(), event.cluster());
         return Math.max(

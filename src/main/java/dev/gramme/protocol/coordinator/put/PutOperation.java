@@ -8,7 +8,6 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.Admission;
-import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.PutRequest;
@@ -129,7 +128,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
         // The puts of one batch hold their states in memory at the same time, so their total size is limited.
         if (!context.bundleSizes().hasRoomFor(request.key())) {
             event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
-            return BundleSizes.FULL;
+            return PutOutcome.BATCH_FULL;
         }
         // The owners for which this node keeps a hint. These hints go into the same write as the version.
         List<NodeId> hints = new ArrayList<>(0);

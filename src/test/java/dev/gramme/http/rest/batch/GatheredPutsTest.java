@@ -18,7 +18,6 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.coordinator.BundleSizes;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +43,6 @@ class GatheredPutsTest {
             gathered.put(delete).subscribe().with(outcomes::add);
         }
 
-        assertThat(outcomes).hasSize(100 - waiting).containsOnly(BundleSizes.FULL);
+        assertThat(outcomes).hasSize(100 - waiting).containsOnly(PutOutcome.BATCH_FULL);
     }
 }

@@ -37,7 +37,8 @@ class FinalRefusalsTest {
     void a_final_refusal_reaches_the_client_and_no_other_coordinator_is_tried(String text) {
         PutOutcome refusal = new PutOutcome.Failed(Failure.OVERLOADED, text);
 
-        assertThat(outcomeIfFirstCoordinatorAnswers(refusal)).isEqualTo(refusal);
+        assertThat(MessageCodec.encode(new Message.CoordinatePutReply(1, outcomeIfFirstCoordinatorAnswers(refusal))))
+                .isEqualTo(MessageCodec.encode(new Message.CoordinatePutReply(1, refusal)));
         assertThat(cluster.count(MetricEvent.PUT_FORWARD_RETRIED)).isZero();
     }
 

@@ -1,0 +1,81 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyCommand;
+import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.InternalClient;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A command on its way to the node that coordinates it. There a plain put becomes a {@link PutRequest}, and any other
+ * command goes to the {@link Proposer}.
+ */
+public record CommandRequest(ReplyTarget replyTarget, KeyCommand command, int partition, int needed, long deadlineNanos)
+        implements CoordinatorRequest {
+
+    public static CommandRequest of(ReplyTarget replyTarget, KeyCommand command, EventContext event) {
+        BucketProperties bucket = event.cluster().bucket(command.key().bucket());
+        int partition = event.cluster().partitionOf(command.key());
+        // Preconditions mark a put as strong, also for a coordinator that has not heard of the bucket yet.
+        KeyCommand marked = bucket.policy() == ConflictPolicy.STRONG
+                        && command instanceof PutCommand put
+                        && !(put.mode() instanceof Preconditions)
+                ? put.withMode(Preconditions.NONE)
+                : command;
+        int needed = PutRequest.neededFor(command.options(), bucket, partition, event);
+        return new CommandRequest(
+                replyTarget,
+                marked,
+                partition,
+                needed,
+                event.nanosIn(command.options().timeoutMillis()));
+    }
+
+    public CommandRequest with(KeyCommand other) {
+        return new CommandRequest(replyTarget, other, partition, needed, deadlineNanos);
+    }
+
+    /** Returns null if the key is strong. */
+    public @Nullable PutRequest asPlainPut() {
+        return command instanceof PutCommand put && !isStrong()
+                ? new PutRequest(replyTarget, put, partition, needed, deadlineNanos)
+                : null;
+    }
+
+    @Override
+    public Key key() {
+        return command.key();
+    }
+
+    @Override
+    public RequestOptions options() {
+        return command.options();
+    }
+
+    @Override
+    public @Nullable Action action() {
+        return command instanceof PutCommand put ? put.action() : null;
+    }
+
+    @Override
+    public boolean isStrong() {
+        return !(command instanceof PutCommand put) || put.mode() instanceof Preconditions;
+    }
+
+    @Override
+    public boolean isRead() {
+        return command instanceof GetCommand;
+    }
+
+    /** Returns the size of the value or change that the command carries. */
+    public int valueBytes() {
+        return command instanceof PutCommand put ? InternalClient.sizeBytes(put.action()) : 0;
+    }
+}
