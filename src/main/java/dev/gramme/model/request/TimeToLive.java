@@ -9,7 +9,7 @@ import dev.gramme.model.bucket.BucketProperties;
  * <p>The node that creates a version adds the time to live to its wall clock, once. From then on only the sum travels,
  * and readers compare it with their own clocks. So a value is visible longer or shorter by the difference between the
  * two clocks, and there is no other error. Clocks that are kept by NTP differ by some milliseconds, and the
- * members overrule one that is more than two seconds off.
+ * members overrule one that is more than 100 ms off.
  */
 public final class TimeToLive {
     /** The request sets no time to live; that of the bucket holds. */

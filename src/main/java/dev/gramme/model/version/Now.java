@@ -19,6 +19,8 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
         UNKNOWN,
         /** No other member could confirm it. It dates writes and hides expired values, but removes nothing. */
         UNCONFIRMED,
+        /** Confirmed, but the machine's clock has since jumped to {@code latestMillis}, which may be far too late. */
+        JUMPED,
         CONFIRMED
     }
 
@@ -28,7 +30,7 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
     }
 
     public boolean isConfirmed() {
-        return trust == Trust.CONFIRMED;
+        return trust == Trust.CONFIRMED || trust == Trust.JUMPED;
     }
 
     /** The time for steps that make an expiry permanent. Until it is confirmed, that is the start of 1970. */

@@ -2,6 +2,8 @@ package dev.gramme.protocol.clock;
 
 import dev.gramme.protocol.clock.ClusterTime.Basis;
 import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Decides a node's time from the readings of one poll. The package description gives the rules. */
@@ -21,13 +23,17 @@ final class ClockVote {
     ClockVote(Reading own, List<Reading> readings, int members) {
         this.own = own;
         this.readings = readings;
-        this.clocks = readings.stream()
-                .filter(Reading::isSet)
-                .mapToLong(Reading::clock)
-                .sorted()
-                .toArray();
+        this.clocks = sorted(Reading::clock);
         int abstentions = readings.size() - clocks.length;
         this.majority = (members - abstentions) / 2 + 1;
+    }
+
+    private long[] sorted(ToLongFunction<Reading> offset) {
+        return readings.stream()
+                .filter(Reading::isSet)
+                .mapToLong(offset)
+                .sorted()
+                .toArray();
     }
 
     private boolean hasMajority() {
@@ -44,7 +50,26 @@ final class ClockVote {
         return clocks[majority - 1];
     }
 
-    /** Whether the median is known, so that further answers change nothing. */
+    /** Like {@link #reached}, less the error of the readings. */
+    private long lowestMedian() {
+        return sorted(Reading::lowest)[clocks.length - majority];
+    }
+
+    /** Like {@link #notPassed}, plus the error of the readings. */
+    private long highestMedian() {
+        return sorted(Reading::highest)[majority - 1];
+    }
+
+    private boolean vouchesForOwnClock() {
+        return readings.stream().filter(each -> each.vouchesFor(own.clock())).count() >= majority;
+    }
+
+    /** Whether further answers would hardly change the result. */
+    boolean isPrecise() {
+        return isDecided() && (vouchesForOwnClock() || highestMedian() - lowestMedian() <= ClusterTime.RETURN_MILLIS);
+    }
+
+    /** Whether the median is known well enough to confirm the time. */
     boolean isDecided() {
         return hasMajority() && ClusterTime.agree(reached(), notPassed());
     }
@@ -52,7 +77,8 @@ final class ClockVote {
     /** @param acceptsMinority whether the node has waited long enough for a majority since its start */
     ClusterTime result(ClusterTime before, boolean acceptsMinority) {
         if (isDecided()) {
-            return between(reached(), reached(), Basis.AGREED);
+            long median = Math.clamp(own.time(), reached(), notPassed());
+            return between(median, median, Basis.AGREED);
         }
         List<Reading> agreed = Stream.concat(Stream.of(own), readings.stream())
                 .filter(Reading::isAgreed)
@@ -62,7 +88,8 @@ final class ClockVote {
         // Without a majority, a node keeps its reference point, or many small steps would add up to a large one.
         boolean hasNews = shown.stream().anyMatch(each -> !ClusterTime.agree(each.time(), own.time()));
         if (!hasMajority() && own.isAgreed() && !hasNews) {
-            boolean isCorrected = before.offset() != before.clockOffset() && ClusterTime.agree(own.clock(), own.time());
+            boolean isCorrected = before.offset() != before.clockOffset()
+                    && Math.abs(own.clock() - own.time()) <= ClusterTime.RETURN_MILLIS;
             return isCorrected ? continued(List.of(own)) : before;
         }
         if (!agreed.isEmpty()) {
@@ -97,10 +124,16 @@ final class ClockVote {
         return hasMajority() ? Math.clamp(offset, reached(), notPassed()) : offset;
     }
 
+    /** Keeps the node's time if it agrees with {@code earliest}, and corrects it as far as it is provably wrong. */
     private ClusterTime between(long earliest, long latest, Basis basis) {
-        // A clock that was overruled must come closer, or one at the limit would be right and wrong in turns.
-        long tolerance = ClusterTime.TOLERANCE_MILLIS / (own.clock() == own.time() ? 1 : 2);
-        long offset = Math.abs(own.clock() - earliest) <= tolerance ? own.clock() : earliest;
-        return new ClusterTime(basis, offset, ClusterTime.agree(offset, latest) ? 0 : latest - offset, own.clock());
+        long kept = LongStream.of(own.time(), own.clock())
+                .filter(each -> ClusterTime.agree(each, earliest))
+                .findFirst()
+                .orElse(earliest);
+        long proven = hasMajority() ? Math.clamp(kept, lowestMedian(), highestMedian()) : kept;
+        long tolerance = own.clock() == own.time() ? ClusterTime.PRECISION_MILLIS : ClusterTime.RETURN_MILLIS;
+        long offset = vouchesForOwnClock() || Math.abs(own.clock() - proven) <= tolerance ? own.clock() : proven;
+        long doubtMillis = latest - offset > ClusterTime.TOLERANCE_MILLIS ? latest - offset : 0;
+        return new ClusterTime(basis, offset, doubtMillis, own.clock());
     }
 }

@@ -2,7 +2,6 @@ package dev.gramme.protocol.clock;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.clock.ClusterTime.Basis;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,7 +14,7 @@ import java.util.function.Predicate;
 
 /**
  * Asks the other members for the time, and keeps this node's {@link ClusterTime} up to date. While all is well, it asks
- * one member now and then. It <em>polls</em> all of them after the start, and whenever a clock disagrees.
+ * one member now and then. It <em>polls</em> all of them after the start, and when it finds a new difference.
  *
  * <p>The methods take the uncorrected reading of the machine's clocks. Not thread-safe.
  */
@@ -32,6 +31,7 @@ public final class ClockWatch {
     private final SplittableRandom random;
     private final Map<NodeId, Long> askedNanos = new LinkedHashMap<>();
     private final Map<NodeId, Reading> readings = new LinkedHashMap<>();
+    private final KnownClocks known = new KnownClocks();
     private ClusterTime time;
     private boolean hasStarted;
     private boolean hasPolled;
@@ -39,6 +39,12 @@ public final class ClockWatch {
 
     /** Whether the last poll found this machine's clock to agree with a majority. */
     private boolean isSettled;
+
+    /** Whether the last poll needed no further answers. */
+    private boolean isPrecise;
+
+    /** Whether the answer to the current check calls for a poll. */
+    private boolean isContradicted;
 
     private long startedNanos;
     private long checkBeganNanos;
@@ -65,15 +71,25 @@ public final class ClockWatch {
                 send.accept(
                         from,
                         new Message.ClockReply(
-                                sentNanos, machine.wallMillis(), now.wallMillis(), time.doubtMillis(), isAgreed()));
-            case Message.ClockReply reply -> {
-                long tripNanos = now.nanos() - reply.sentNanos();
-                if (askedNanos.containsKey(from)
-                        && tripNanos >= 0
-                        && tripNanos <= Math.min(INTERVAL_NANOS, now.nanos() - checkBeganNanos)) {
-                    readings.put(from, Reading.of(reply, now));
-                }
-            }
+                                sentNanos,
+                                machine.wallMillis(),
+                                now.wallMillis(),
+                                time.doubtMillis(),
+                                time.isAgreed()));
+            case Message.ClockReply reply -> note(from, reply, machine);
+        }
+    }
+
+    private void note(NodeId from, Message.ClockReply reply, Now machine) {
+        long tripNanos = machine.nanos() - reply.sentNanos();
+        if (tripNanos < 0 || tripNanos > INTERVAL_NANOS) {
+            return;
+        }
+        boolean isPrompt = known.noteTrip(from, tripNanos / 1_000_000);
+        if (askedNanos.containsKey(from) && tripNanos <= machine.nanos() - checkBeganNanos) {
+            Reading reading = Reading.of(reply, isPrompt, time.at(machine));
+            readings.putIfAbsent(from, reading);
+            isContradicted |= !isPolling && known.isNews(from, reading, Reading.own(time, machine));
         }
     }
 
@@ -102,12 +118,7 @@ public final class ClockWatch {
 
     /** Whether nothing is to be done before the next check, whoever the members are. */
     private boolean isResting(Now machine) {
-        return hasStarted
-                && isSettled
-                && !isPolling
-                && !isCheckDue(machine)
-                && !hasJumped(machine)
-                && !isContradicted(machine);
+        return hasStarted && isSettled && !isPolling && !isCheckDue(machine) && !hasJumped(machine) && !isContradicted;
     }
 
     private boolean isCheckDue(Now machine) {
@@ -120,13 +131,14 @@ public final class ClockWatch {
             hasStarted = false;
             return;
         }
+        known.retain(members);
         Predicate<NodeId> mayAnswer = id -> !id.equals(self) && isUp.test(id);
         boolean isDue = isCheckDue(machine);
         if (!hasStarted) {
             hasStarted = true;
             startedNanos = machine.nanos();
             beginPoll(machine);
-        } else if (hasJumped(machine) || (!isPolling && needsPoll(members, mayAnswer, isDue, machine))) {
+        } else if (hasJumped(machine) || (!isPolling && needsPoll(members, mayAnswer, isDue))) {
             beginPoll(machine);
         } else if (isDue && !isPolling) {
             beginCheck(machine);
@@ -140,30 +152,29 @@ public final class ClockWatch {
         }
     }
 
-    /** Half the tolerance, so that a drifting clock is compared before the node stops following it. */
+    /** Half the precision, so that a drifting clock is compared before the node stops following it. */
     private boolean hasJumped(Now machine) {
-        return Math.abs(ClusterTime.offsetOf(machine) - polledOffset) > ClusterTime.TOLERANCE_MILLIS / 2;
+        return Math.abs(ClusterTime.offsetOf(machine) - polledOffset) > ClusterTime.PRECISION_MILLIS / 2;
     }
 
-    private boolean needsPoll(List<NodeId> members, Predicate<NodeId> mayAnswer, boolean isDue, Now machine) {
+    private boolean needsPoll(List<NodeId> members, Predicate<NodeId> mayAnswer, boolean isDue) {
         if (!isSettled) {
             return isDue || members.stream().anyMatch(id -> !askedNanos.containsKey(id) && mayAnswer.test(id));
         }
-        return isContradicted(machine);
-    }
-
-    private boolean isContradicted(Now machine) {
-        long own = ClusterTime.offsetOf(machine);
-        return readings.values().stream().anyMatch(reading -> !ClusterTime.agree(reading.clock(), own));
+        return isContradicted
+                || (isDue && !isPrecise && members.stream().anyMatch(id -> !known.knows(id) && mayAnswer.test(id)));
     }
 
     private void beginCheck(Now machine) {
         checkBeganNanos = machine.nanos();
         askedNanos.clear();
         readings.clear();
+        isContradicted = false;
     }
 
     private void beginPoll(Now machine) {
+        // The poll may end before the member that has caused it answers again.
+        known.remember(readings);
         beginCheck(machine);
         isPolling = true;
         polledOffset = ClusterTime.offsetOf(machine);
@@ -183,9 +194,12 @@ public final class ClockWatch {
                 .filter(id -> !readings.containsKey(id) && mayAnswer.test(id))
                 .toList();
         ClockVote vote = vote(members, machine);
-        if (!vote.isDecided() && !awaited.isEmpty() && machine.nanos() - checkBeganNanos < INTERVAL_NANOS) {
+        if (!vote.isPrecise() && !awaited.isEmpty() && machine.nanos() - checkBeganNanos < INTERVAL_NANOS) {
             awaited.forEach(member -> ask(member, machine, send));
-            if (!hasPolled && !time.isConfirmed()) {
+            if (vote.isDecided()) {
+                // Requests wait for a majority, but not for the answers that only refine its time.
+                time = vote.result(time, /* acceptsMinority= */ false);
+            } else if (!hasPolled && !time.isConfirmed()) {
                 time = ClusterTime.CHECKING;
             }
             return;
@@ -194,7 +208,12 @@ public final class ClockWatch {
         time = vote.result(before, machine.nanos() - startedNanos >= PATIENCE_NANOS);
         hasPolled |= !askedNanos.isEmpty();
         isPolling = false;
-        isSettled = vote.isDecided() && time.offset() == time.clockOffset();
+        isSettled = vote.isDecided() && ClusterTime.agree(time.offset(), time.clockOffset());
+        isPrecise = vote.isPrecise();
+        if (!isPrecise) {
+            known.forgetReadings();
+        }
+        known.remember(readings);
         if (isSettled) {
             // The reply of an outvoted member must not start the next poll at once.
             beginCheck(machine);
@@ -202,12 +221,7 @@ public final class ClockWatch {
     }
 
     private ClockVote vote(List<NodeId> members, Now machine) {
-        Reading own = new Reading(
-                ClusterTime.offsetOf(machine),
-                ClusterTime.offsetOf(time.at(machine)),
-                time.doubtMillis(),
-                isAgreed(),
-                machine.wallMillis() >= ClusterTime.EARLIEST_MILLIS);
+        Reading own = Reading.own(time, machine);
         List<Reading> all = new ArrayList<>();
         for (NodeId member : members) {
             Reading reading = member.equals(self) ? own : readings.get(member);
@@ -216,9 +230,5 @@ public final class ClockWatch {
             }
         }
         return new ClockVote(own, all, members.size());
-    }
-
-    private boolean isAgreed() {
-        return time.basis() == Basis.AGREED;
     }
 }

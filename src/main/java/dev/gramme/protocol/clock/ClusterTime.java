@@ -18,6 +18,12 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
     /** Clocks that differ by no more than this agree. Twice this is within what the deduplication of retries allows. */
     public static final long TOLERANCE_MILLIS = 2_000;
 
+    /** A node uses its machine's clock until that is provably further than this from the median. */
+    public static final long PRECISION_MILLIS = 100;
+
+    /** A clock that was overruled must come this close, or one at the limit would be right and wrong in turns. */
+    static final long RETURN_MILLIS = PRECISION_MILLIS / 2;
+
     /** The start of 2020. A clock that shows less was never set, as on a machine without a battery. */
     static final long EARLIEST_MILLIS = 1_577_836_800_000L;
 
@@ -51,6 +57,10 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
         return Math.abs(one - other) <= TOLERANCE_MILLIS;
     }
 
+    boolean isAgreed() {
+        return basis == Basis.AGREED;
+    }
+
     public boolean isConfirmed() {
         return basis != Basis.UNCHECKED && basis != Basis.CHECKING;
     }
@@ -62,11 +72,14 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
             return new Now(machine.nanos(), clockMillis, clockMillis, trustIn(clockMillis));
         }
         long own = offsetOf(machine);
-        long millis = offset == clockOffset && agree(own, offset) ? clockMillis : clockMillis - own + offset;
+        boolean isRight = offset == clockOffset && Math.abs(own - offset) <= PRECISION_MILLIS;
+        long millis = isRight ? clockMillis : clockMillis - own + offset;
         // A jump forward is right if the machine was suspended, and only other members can tell.
-        boolean hasJumpedForward = own - clockOffset > TOLERANCE_MILLIS;
-        long latestMillis = Math.max(millis + doubtMillis, hasJumpedForward ? clockMillis : millis);
-        return new Now(machine.nanos(), millis, latestMillis, trustIn(millis));
+        boolean hasJumped = own - Math.max(clockOffset, offset + doubtMillis) > TOLERANCE_MILLIS;
+        Now.Trust trust = trustIn(millis);
+        return hasJumped
+                ? new Now(machine.nanos(), millis, clockMillis, trust == Now.Trust.CONFIRMED ? Now.Trust.JUMPED : trust)
+                : new Now(machine.nanos(), millis, millis + doubtMillis, trust);
     }
 
     private Now.Trust trustIn(long millis) {
@@ -88,7 +101,9 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
             return Optional.of("the members' clocks differ by " + amount(doubtMillis)
                     + " and no majority decides, so values expire late: synchronise all machines with NTP");
         }
-        return aheadMillis == 0
+        // The two clocks tick at different moments, which must not toggle the report of a clock at the limit.
+        boolean isAsCompared = Math.abs(offsetOf(machine) - clockOffset) <= RETURN_MILLIS;
+        return agree(isAsCompared ? clockOffset - offset : aheadMillis, 0)
                 ? Optional.empty()
                 : Optional.of("the clock is " + amount(aheadMillis) + (aheadMillis > 0 ? " ahead of" : " behind")
                         + " the cluster's time, which the node uses instead: synchronise the machine with NTP");

@@ -1,15 +1,16 @@
 /**
  * Decides what time it is, so that a minority of wrong clocks expires no data.
  *
- * <p>A node uses its machine's clock while that is within two seconds of the members' median, and otherwise the median,
+ * <p>A node uses its machine's clock while that is within 100 ms of the members' median, and otherwise the median,
  * as in Gusella and Zatti 1989. Between two comparisons it keeps time by its monotonic clock, so it follows a jump only
- * once a majority has made it too. It never sets the machine's clock.
+ * once a majority has made it too. It corrects a time only as far as the answers prove it wrong, so network delays
+ * move none back and forth. It never sets the machine's clock.
  *
  * <p>{@link dev.gramme.protocol.clock.ClockWatch} collects the readings, and {@code ClockVote} applies the first rule
  * that fits:
  *
  * <ol>
- *   <li>The answers determine the median: that is the time. A clock that was never set abstains.
+ *   <li>The answers determine the median to two seconds: that is the time. A clock that was never set abstains.
  *   <li>This node or one that has answered still keeps a time on which a majority agreed: that time continues. This
  *       covers a node that is cut off, a ring of two, and a restart in a site that is cut off.
  *   <li>A majority has answered but disagrees: values expire by the time that a majority has reached, and new times to

@@ -146,7 +146,11 @@ public final class Transactions {
             then.accept(outcome);
         };
         Optional<Objection> objection = node.view().objectionTo("a transaction", Formats.TRANSACTIONS);
-        if (objection.isEmpty() && !node.now().isConfirmed()) {
+        Now now = node.now();
+        Transaction dated = withExpiries(transaction, buckets, now);
+        boolean mayExpireLate =
+                now.trust() == Now.Trust.JUMPED && !expiriesOf(dated).equals(expiriesOf(transaction));
+        if (objection.isEmpty() && (!now.isConfirmed() || mayExpireLate)) {
             objection = Objection.of(Now.NOT_CONFIRMED);
         }
         if (runs.size() >= MAX_RUNS) {
@@ -158,13 +162,22 @@ public final class Transactions {
             done.accept(
                     new Transaction.Failed(Failure.UNAVAILABLE, objection.get().reason(), false));
         } else {
-            LockedKeys keys = new LockedKeys(withExpiries(transaction, buckets, node.now()), buckets, self);
+            LockedKeys keys = new LockedKeys(dated, buckets, self);
             TransactionRun run =
                     new TransactionRun(keys, node, heartbeats, ownSteps, memory.newShare(), listener, done);
             runs.add(run);
             queue.add(run, transaction);
             scheduleTick();
         }
+    }
+
+    private static List<Long> expiriesOf(Transaction transaction) {
+        return transaction.operations().stream()
+                .filter(Transaction.Operation::writes)
+                .map(operation -> operation.command() instanceof PutCommand put
+                        ? put.action().expiresMillis()
+                        : 0L)
+                .toList();
     }
 
     /** Gives each operation its timestamp, and turns its time to live into a fixed expiry. */

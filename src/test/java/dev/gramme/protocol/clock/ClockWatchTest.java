@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.message.Message;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ClockWatchTest {
@@ -20,9 +24,12 @@ class ClockWatchTest {
 
     private final List<Machine> machines = new ArrayList<>();
     private final List<NodeId> members = new ArrayList<>();
-    private final Queue<Runnable> network = new ArrayDeque<>();
+    private final Queue<Delivery> network = new PriorityQueue<>(Comparator.comparingLong(Delivery::atMillis));
+    private final SplittableRandom random = new SplittableRandom(1);
     private long elapsedMillis;
     private int messages;
+
+    private record Delivery(long atMillis, Runnable action) {}
 
     private final class Machine {
         final NodeId id = new NodeId("n" + machines.size());
@@ -31,6 +38,12 @@ class ClockWatchTest {
         long missedMillis;
         int side;
         boolean isOlder;
+
+        /** Like version 0.6, it uses its own clock although that is slightly wrong. */
+        boolean keepsItsClock;
+
+        /** The delay of each message to or from this machine. */
+        LongSupplier delayMillis = () -> 0;
 
         Now clocks() {
             return new Now((elapsedMillis - missedMillis) * 1_000_000, START_MILLIS + elapsedMillis + clockError);
@@ -70,10 +83,14 @@ class ClockWatchTest {
         void send(NodeId to, Message message) {
             Machine receiver = machine(to);
             messages++;
-            network.add(() -> {
-                receiver.watch.receive(id, (Message.Clock) message, receiver.clocks(), receiver::send);
+            Message.Clock sent = keepsItsClock && message instanceof Message.ClockReply reply
+                    ? new Message.ClockReply(reply.sentNanos(), reply.clockMillis(), reply.clockMillis(), 0, true)
+                    : (Message.Clock) message;
+            long atMillis = elapsedMillis + delayMillis.getAsLong() + receiver.delayMillis.getAsLong();
+            network.add(new Delivery(atMillis, () -> {
+                receiver.watch.receive(id, sent, receiver.clocks(), receiver::send);
                 receiver.advance();
-            });
+            }));
         }
     }
 
@@ -95,12 +112,19 @@ class ClockWatchTest {
 
     private void run(int seconds) {
         for (int tick = 0; tick < 4 * seconds; tick++) {
-            elapsedMillis += 250;
+            deliverUntil(elapsedMillis + 250);
             machines.forEach(Machine::advance);
-            while (!network.isEmpty()) {
-                network.remove().run();
-            }
+            deliverUntil(elapsedMillis);
         }
+    }
+
+    private void deliverUntil(long millis) {
+        while (!network.isEmpty() && network.element().atMillis() <= millis) {
+            Delivery next = network.remove();
+            elapsedMillis = Math.max(elapsedMillis, next.atMillis());
+            next.action().run();
+        }
+        elapsedMillis = millis;
     }
 
     private void assertAllAt(long error) {
@@ -111,9 +135,129 @@ class ClockWatchTest {
 
     @Test
     void a_clock_that_is_nearly_right_is_used_as_it_is() {
-        Machine first = start(1_500, 0, 0);
-        assertThat(first.error()).isEqualTo(1_500);
+        Machine first = start(90, 0, 0);
+
+        assertThat(first.error()).isEqualTo(90);
         assertThat(first.problem()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-1_900, -1_000, -150, 300, 1_000})
+    void a_clock_that_is_slightly_wrong_is_overruled_without_an_alert(long error) {
+        Machine first = start(error, 0, 0, 0);
+
+        assertThat(first.error()).isBetween(-1L, 1L);
+        assertThat(machines.subList(1, 4)).extracting(Machine::error).containsOnly(0L);
+        assertThat(first.problem()).isEmpty();
+    }
+
+    @Test
+    void a_bare_majority_confirms_the_time_and_the_last_answer_corrects_it() {
+        Machine first = start(-1_000, 0, 0, 0);
+        machines.getLast().delayMillis = () -> 20;
+        first.restart();
+        first.advance();
+
+        deliverUntil(elapsedMillis + 1);
+        assertThat(first.now().isConfirmed()).isTrue();
+        assertThat(first.error()).isEqualTo(-1_000);
+
+        deliverUntil(elapsedMillis + 40);
+        assertThat(first.error()).isBetween(-21L, 0L);
+    }
+
+    @Test
+    void a_member_that_returns_decides_between_two_clocks_at_the_next_check() {
+        Machine first = start(-1_000, 0, 0, 0);
+        machines.getLast().side = 1;
+        machines.forEach(Machine::restart);
+        run(9);
+        assertThat(machines).extracting(Machine::error).containsExactly(-1_000L, 0L, 0L, 0L);
+
+        machines.getLast().side = 0;
+        run(2);
+        assertThat(first.error()).isBetween(-1L, 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void a_correction_lasts_while_a_member_is_cut_off(int member) {
+        Machine first = start(-1_000, 0, 0);
+        machines.get(member).side = 1;
+        first.clockError = -800;
+        run(10);
+
+        assertThat(first.error()).isBetween(-1L, 1L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {150, 900})
+    void slow_links_move_a_time_only_towards_the_median(int mostDelayMillis) {
+        Machine first = start(-600, 0, 0);
+        first.delayMillis = () -> random.nextLong(40, mostDelayMillis);
+        machines.forEach(Machine::restart);
+
+        for (int second = 0; second < 600; second++) {
+            long before = first.error();
+            run(1);
+            assertThat(first.error()).isBetween(before, 0L);
+            assertThat(machines.subList(1, 3)).extracting(Machine::error).containsOnly(0L);
+        }
+        assertThat(first.error()).isGreaterThan(-250);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 1_000})
+    void a_far_node_returns_to_its_clock_once_that_is_right(int stepMillis) {
+        Machine first = start(-1_000, 0, 0);
+        first.delayMillis = () -> 150;
+        machines.forEach(Machine::restart);
+        run(5);
+        assertThat(first.error()).isEqualTo(-151);
+
+        while (first.clockError < 0) {
+            first.clockError += stepMillis;
+            // NTP slews the monotonic clock too, but does not step it.
+            first.missedMillis -= stepMillis < 100 ? stepMillis : 0;
+            run(1);
+        }
+        assertAllAt(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "0, true", "70, false", "70, true"})
+    void lasting_differences_cause_no_further_messages(int delayMillis, boolean isOfVersion06) {
+        start(-1_000, -90, 0, 0, 0, 90, 90).keepsItsClock = isOfVersion06;
+        machines.forEach(machine -> machine.delayMillis = () -> delayMillis);
+        machines.forEach(Machine::restart);
+        run(120);
+        messages = 0;
+        run(60);
+
+        assertThat(messages).isEqualTo(60 * machines.size());
+        assertThat(machines.subList(1, 7)).allMatch(machine -> machine.error() == machine.clockError);
+    }
+
+    @Test
+    void a_jump_forward_is_in_doubt_until_a_majority_has_answered() {
+        Machine first = start(0, 0, 0);
+        first.side = 1;
+        first.clockError = DAY;
+        run(5);
+        assertThat(first.now().trust()).isEqualTo(Now.Trust.JUMPED);
+
+        first.side = 0;
+        run(1);
+        assertThat(first.now().trust()).isEqualTo(Now.Trust.CONFIRMED);
+        assertAllAt(0);
+    }
+
+    @Test
+    void a_jump_forward_to_the_right_time_raises_no_doubt() {
+        Machine first = start(-DAY, 0, 0);
+        first.clockError = 0;
+
+        assertThat(first.now().trust()).isEqualTo(Now.Trust.CONFIRMED);
     }
 
     @ParameterizedTest
@@ -234,7 +378,7 @@ class ClockWatchTest {
         assertThat(first.now().trust()).isEqualTo(Now.Trust.UNKNOWN);
         elapsedMillis += 10_000;
         while (!network.isEmpty() && !first.now().isConfirmed()) {
-            network.remove().run();
+            network.remove().action().run();
         }
         assertThat(first.error()).isZero();
     }

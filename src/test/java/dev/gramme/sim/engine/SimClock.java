@@ -36,7 +36,17 @@ public final class SimClock {
 
     /** Returns how far the node's time is ahead of the simulated time; negative if it is behind. */
     public long aheadMillis() {
-        return now().wallMillis() - EPOCH_MILLIS - timeline.nowNanos() / Timeline.MILLI;
+        return now().wallMillis() - trueMillis();
+    }
+
+    /** Returns the simulated time of day. */
+    public long trueMillis() {
+        return EPOCH_MILLIS + timeline.nowNanos() / Timeline.MILLI;
+    }
+
+    /** Returns false if the machine's clock has started again in 1970. */
+    public boolean isSet() {
+        return machine().wallMillis() > EPOCH_MILLIS / 2;
     }
 
     /** Restarts the monotonic clock at another value, which may be negative, as a new process would. */

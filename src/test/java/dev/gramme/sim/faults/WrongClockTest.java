@@ -3,6 +3,7 @@ package dev.gramme.sim.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
@@ -25,6 +26,7 @@ import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.tombstone.PurgeLimits;
+import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
@@ -176,6 +178,58 @@ class WrongClockTest {
         assertThat(cluster.nodes()).allMatch(node -> node.buckets().get(PLAIN).policy() == ConflictPolicy.SIBLINGS);
     }
 
+    @Test
+    void a_write_through_a_clock_that_is_a_second_behind_replaces_an_earlier_one() {
+        start(Tampering.NONE);
+        wrong.clock().jump(-1_000);
+        restart();
+
+        send(cluster.nodes().getFirst(), LATEST, "first", FOR_A_DAY);
+        advance(300);
+        write(LATEST, "second", FOR_A_DAY);
+
+        assertThat(read(LATEST)).containsOnly("[second]");
+    }
+
+    @Test
+    void just_after_a_jump_forward_only_strong_writes_that_expire_are_refused() {
+        start(Tampering.NONE);
+
+        wrong.clock().jump(TWO_DAYS);
+        List<Transaction.Outcome> transaction = new ArrayList<>();
+        Bytes name = Bytes.utf8("lease");
+        PutCommand lease = new PutCommand(
+                        Key.of(Bucket.STRONG, "lease"),
+                        CausalContext.EMPTY,
+                        0,
+                        Content.value(name, "text/plain"),
+                        FOR_A_DAY)
+                .withMode(Preconditions.NONE);
+        wrong.process()
+                .transactions()
+                .run(
+                        new Transaction(name, name, List.of(new Transaction.Operation(lease, true)), 1_000, 1_000),
+                        Catalogue.of(wrong.buckets()),
+                        transaction::add);
+        List<PutOutcome> leases = send(wrong, Bucket.STRONG, "tea", FOR_A_DAY);
+        List<List<PutOutcome>> others = List.of(
+                send(wrong, Bucket.STRONG, "tea", RequestOptions.DEFAULT),
+                send(wrong, PLAIN, "tea", FOR_A_DAY),
+                send(wrong, LATEST, "tea", FOR_A_DAY),
+                send(wrong, Bucket.DOCUMENTS, "tea", FOR_A_DAY));
+        advance(1_000);
+
+        assertThat(transaction).containsExactly(new Transaction.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, false));
+        assertThat(leases).containsOnly(new PutOutcome.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED));
+        assertThat(others.stream().flatMap(List::stream))
+                .hasSize(4 * KEYS)
+                .allMatch(PutOutcome.Written.class::isInstance);
+        assertThat(write(Bucket.STRONG, "tea", FOR_A_DAY))
+                .hasSize(KEYS)
+                .allMatch(outcome -> ((PutOutcome.Written) outcome).expiresMillis()
+                        < wrong.clock().trueMillis() + TWO_DAYS / 2);
+    }
+
     private void writeAloneAndAhead(Runnable afterJump) {
         BUCKETS.forEach(bucket -> write(bucket, "tea", FOR_A_DAY));
         NetworkSplit split = cutOff();
@@ -221,6 +275,12 @@ class WrongClockTest {
     }
 
     private List<PutOutcome> write(String bucket, String item, RequestOptions options) {
+        List<PutOutcome> outcomes = send(wrong, bucket, item, options);
+        advance(1_000);
+        return outcomes;
+    }
+
+    private List<PutOutcome> send(SimNode node, String bucket, String item, RequestOptions options) {
         List<PutOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < KEYS; i++) {
             Bytes name = Bytes.utf8("w" + ++writes);
@@ -230,9 +290,8 @@ class WrongClockTest {
                     : new Action.Put(
                             Content.value(Bytes.utf8(item), "text/plain").withIdempotencyKey(name));
             PutCommand put = new PutCommand(Key.of(bucket, "k" + i), CausalContext.EMPTY, 0, action, options);
-            wrong.process().put(bucket.equals(Bucket.STRONG) ? put.withMode(Preconditions.NONE) : put, outcomes::add);
+            node.process().put(bucket.equals(Bucket.STRONG) ? put.withMode(Preconditions.NONE) : put, outcomes::add);
         }
-        advance(1_000);
         return outcomes;
     }
 

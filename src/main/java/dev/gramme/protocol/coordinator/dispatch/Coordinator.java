@@ -134,17 +134,25 @@ public final class Coordinator {
             return;
         }
         PutCommand dated = context.local().withRequestTime(command, event);
-        if (event.now().trust() == Now.Trust.UNKNOWN && dependsOnItsTime(dated, event)) {
+        if (!canDate(command, dated, event)) {
             event.out().putDone(client, new PutOutcome.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED));
             return;
         }
         route(CommandRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
     }
 
-    /** Whether the write could be acknowledged and yet be lost, if the clock that has dated it is behind. */
-    private static boolean dependsOnItsTime(PutCommand dated, EventContext event) {
-        return dated.action().expiresMillis() != 0
-                || event.cluster().policy(dated.key()) == ConflictPolicy.LAST_WRITE_WINS;
+    /** Whether this node knows the time well enough for the write. */
+    private static boolean canDate(PutCommand asked, PutCommand dated, EventContext event) {
+        long expiresMillis = dated.action().expiresMillis();
+        return switch (event.now().trust()) {
+            // If the clock is behind, such a write could be acknowledged and yet be lost.
+            case UNKNOWN -> expiresMillis == 0 && event.cluster().policy(dated.key()) != ConflictPolicy.LAST_WRITE_WINS;
+            // A lease would outlast its holder by the whole jump.
+            case JUMPED ->
+                expiresMillis == asked.action().expiresMillis()
+                        || event.cluster().policy(dated.key()) != ConflictPolicy.STRONG;
+            case UNCONFIRMED, CONFIRMED -> true;
+        };
     }
 
     /** Another part of this loop writes a key. {@code then} must not begin other requests. */

@@ -1,0 +1,73 @@
+package dev.gramme.protocol.clock;
+
+import dev.gramme.model.ring.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Remembers the members' clocks from earlier polls, so that a lasting difference causes one poll instead of one at
+ * every check. Not thread-safe.
+ */
+final class KnownClocks {
+    /** Smaller changes of a reading or a round trip are noise. */
+    private static final long NOISE_MILLIS = 25;
+
+    /** Stands in for the shortest round trip to a member until one is shorter. */
+    private static final long FAR_TRIP_MILLIS = 400;
+
+    private final Map<NodeId, Reading> polled = new LinkedHashMap<>();
+    private final Map<NodeId, Long> shortestTripMillis = new LinkedHashMap<>();
+    private List<NodeId> members = List.of();
+
+    /** Forgets the readings if the members have changed, because the median may then be another. */
+    void retain(List<NodeId> present) {
+        if (!members.equals(present)) {
+            members = present;
+            polled.clear();
+            shortestTripMillis.keySet().retainAll(present);
+        }
+    }
+
+    /** Notes a round trip, and returns whether it was prompt. The record ages, in case the link has become slower. */
+    boolean noteTrip(NodeId member, long tripMillis) {
+        long shortest = Math.min(tripMillis, shortestTripMillis.getOrDefault(member, FAR_TRIP_MILLIS) + 1);
+        shortestTripMillis.put(member, shortest);
+        return tripMillis <= shortest + NOISE_MILLIS;
+    }
+
+    void remember(Map<NodeId, Reading> readings) {
+        polled.putAll(readings);
+    }
+
+    void forgetReadings() {
+        polled.clear();
+    }
+
+    boolean knows(NodeId member) {
+        return polled.containsKey(member);
+    }
+
+    /** Whether the reading suggests that a poll would change this node's time, although the last one did not. */
+    boolean isNews(NodeId member, Reading reading, Reading own) {
+        Reading last = polled.get(member);
+        if (own.time() != own.clock()
+                && reading.vouchesFor(own.clock())
+                && (last == null || !last.vouchesFor(own.clock()))) {
+            return true;
+        }
+        long ahead = reading.aheadOf(own.time());
+        long knownAhead = last == null ? 0 : last.aheadOf(own.time());
+        if (Math.abs(ahead) > ClusterTime.PRECISION_MILLIS
+                && Long.signum(ahead) * (ahead - knownAhead) > NOISE_MILLIS) {
+            return true;
+        }
+        // A member that has corrected its time may have seen clocks that this node has not.
+        return timesDiffer(reading, own) && (last == null || timesDiffer(reading, last));
+    }
+
+    private static boolean timesDiffer(Reading one, Reading other) {
+        return Math.abs(one.time() - other.time())
+                > ClusterTime.PRECISION_MILLIS + one.errorMillis() + other.errorMillis();
+    }
+}
