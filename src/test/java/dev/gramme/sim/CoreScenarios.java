@@ -67,6 +67,9 @@ final class CoreScenarios {
             of("one clock is far off", Fault.WRONG_CLOCK, Fault.ISOLATE_ONE)
                     .withNodes(3, 5)
                     .with(Workload.SHORT_LIVED_VALUES),
+            of("leases while one clock is wrong", Fault.WRONG_CLOCK)
+                    .withNodes(3, 5)
+                    .with(Workload.STRONG),
             of("all clocks step at once", Fault.CLOCKS_STEP, Fault.ISOLATE_ONE, Fault.CLEAN_RESTART),
             of("paused processes", Fault.PAUSE, Fault.DELAY),
             of("stalled connections", Fault.STALLED_CONNECTIONS).with(Workload.IDLE_KEYS),

@@ -23,6 +23,7 @@ import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.protocol.changes.ChangeStreams;
+import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.ControlPlane;
@@ -260,6 +261,10 @@ public final class NodeProcess {
         return view().topology();
     }
 
+    public ClusterTime time() {
+        return control.time();
+    }
+
     /** Returns the topology by which this data plane decides, which may be older than {@link #topology}. */
     Topology topologyOf(int loop) {
         return topologies[loop];
@@ -290,6 +295,7 @@ public final class NodeProcess {
         int loop = loopOf(command.key());
         long asked = cluster.timeline().nowNanos();
         long request = requests.put(loop, outcome -> {
+            cluster.leases().answered(command, outcome);
             if (!Bucket.isStrong(command.key()) && !Bucket.isAboutIndexes(command.key())) {
                 cluster.acknowledgements().answered(node.id(), command, outcome, asked);
                 cluster.readability().answered(node.id(), command, outcome, asked);
@@ -309,7 +315,9 @@ public final class NodeProcess {
         int loop = loopOf(command.key());
         post(
                 loop,
-                new DataEvent.Get(requests.get(loop, answer), cluster.quorums().sent(command)));
+                new DataEvent.Get(
+                        requests.get(loop, cluster.leases().checking(node, command.key(), answer)),
+                        cluster.quorums().sent(command)));
     }
 
     public void list(ListCommand command, Consumer<ListOutcome> answer) {
@@ -528,6 +536,7 @@ public final class NodeProcess {
                     loop,
                     arrived,
                     control.handle((ControlEvent) handled, node.clock().machine()));
+            cluster.times().observe(this, false);
         } else {
             DataEvent event = planes.get(loop).unwrap((DataEvent) arrived);
             carryOut(loop, event, handleOnDataPlane(loop, event, (DataEvent) handled));
@@ -540,9 +549,10 @@ public final class NodeProcess {
             topologies[loop] = changed.view().topology();
         }
 
-        if (event instanceof DataEvent.Put || event instanceof DataEvent.PutTogether) {
-            cluster.history().datings().record(node.id(), cluster.timeline().nowNanos(), node.clock());
+        if (event instanceof DataEvent.Put put) {
+            cluster.leases().dating(this, put.command());
         }
+        cluster.times().observe(this, event instanceof DataEvent.Put || event instanceof DataEvent.PutTogether);
         long actor = node.dots().actor();
         DataPlane plane = planes.get(loop);
         boolean mayWait = cluster.tampering().hidesHints() || plane.mayWaitForDisk(handled);

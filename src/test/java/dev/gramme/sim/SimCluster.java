@@ -28,6 +28,7 @@ import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClustersStayApart;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
+import dev.gramme.sim.checks.LeasesEndOnTime;
 import dev.gramme.sim.checks.LiveChecker;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.LossesHaveWitnesses;
@@ -43,6 +44,7 @@ import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.clients.ClientQuorums;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.SimClock;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.faults.Fault;
@@ -50,6 +52,7 @@ import dev.gramme.sim.faults.OlderPrograms;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.PurgedStates;
 import dev.gramme.sim.network.SimNetwork;
 import dev.gramme.sim.network.SimSites;
 import java.util.ArrayList;
@@ -100,6 +103,7 @@ public final class SimCluster {
     private final SettledRings rings = new SettledRings(this);
     private final AcknowledgementsAreDurable acknowledgements = new AcknowledgementsAreDurable(this);
     private final TimeFollowsMajority times = new TimeFollowsMajority(this);
+    private final LeasesEndOnTime leases = new LeasesEndOnTime(this);
     private final WritesStayReadable readability = new WritesStayReadable(this);
     private final RingChangesFollowRules ringChangeRules = new RingChangesFollowRules(this);
     private final BackgroundWorkIsAdmitted admittedWork = new BackgroundWorkIsAdmitted(timeline);
@@ -145,17 +149,11 @@ public final class SimCluster {
         if (faults.contains(Fault.ROLLING_UPGRADE)) {
             history.recordMixedPrograms();
         }
-        // If clocks differ, nodes can't know the age of a delete.
-        boolean clocksAgree = !faults.contains(Fault.CLOCK_SKEW)
-                && !faults.contains(Fault.CLOCK_JUMP)
-                && !faults.contains(Fault.CLOCKS_STEP)
-                && !faults.contains(Fault.WRONG_CLOCK);
-        this.purging = clocksAgree
-                && (workload.equals(Workload.MANY_DELETES)
-                        || workload.equals(Workload.STRONG)
-                        || workload.equals(Workload.HISTORY)
-                        || workload.equals(Workload.BANK)
-                        || random.fork("collecting").chance(0.4));
+        this.purging = workload.equals(Workload.MANY_DELETES)
+                || workload.equals(Workload.STRONG)
+                || workload.equals(Workload.HISTORY)
+                || workload.equals(Workload.BANK)
+                || random.fork("collecting").chance(0.4);
         this.bulkDeleter = scenario.has(Feature.BACKGROUND_DELETES) ? new BulkDeleter(this) : null;
     }
 
@@ -532,9 +530,14 @@ public final class SimCluster {
         return times;
     }
 
+    public LeasesEndOnTime leases() {
+        return leases;
+    }
+
     List<LiveChecker> liveCheckers() {
         return List.of(
                 times,
+                leases,
                 acknowledgements,
                 readability,
                 ringChangeRules,
@@ -620,8 +623,11 @@ public final class SimCluster {
         for (KeyDigest purged : purge.keys()) {
             VersionSet state = node(id).disk().visible().state(purged.key());
             if (!state.isEmpty() && StateDigest.of(state) == purged.digest()) {
-                history.purgedStates()
-                        .record(purged.key(), state, node(id).now().wallMillis(), nowNanos);
+                // The time may have gone back since the owners voted.
+                SimClock clock = node(id).clock();
+                long aheadMillis = Math.max(clock.aheadMillis(), history.times().reachedAheadMillis(0, nowNanos));
+                history.purgedStates().record(purged.key(), state, clock.trueMillis() + aheadMillis, nowNanos);
+                history.tally().judged(PurgedStates.class);
             }
         }
     }

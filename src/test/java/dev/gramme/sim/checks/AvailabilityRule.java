@@ -47,6 +47,11 @@ public record AvailabilityRule(SimCluster cluster) {
         if (!inMajority && cluster.undisturbedSinceNanos() + MINORITY_DETECTION_NANOS + farNanos() > invokedNanos) {
             return false;
         }
+        boolean canBeOutvoted =
+                inMajority && topology(asked).settled().members().size() > 1;
+        if ((writing || strict) && !canBeOutvoted && hadUnconfirmedWrongTime(asked, invokedNanos)) {
+            return false;
+        }
         if (!serves(asked, connected) || (strict && !isRingConfirmed(asked, connected))) {
             return false;
         }
@@ -73,6 +78,14 @@ public record AvailabilityRule(SimCluster cluster) {
         return connected.stream()
                 .map(n -> topology(n))
                 .allMatch(topology -> isEnough(topology, partition, quorum, needsOwners, writing, able));
+    }
+
+    /** Such a node refuses writes that depend on a clock that is not set, and changes of what seems to have expired. */
+    private boolean hadUnconfirmedWrongTime(NodeId node, long sinceNanos) {
+        return cluster.history()
+                .times()
+                .during(node, sinceNanos, Long.MAX_VALUE)
+                .anyMatch(each -> !each.isConfirmed() && each.aheadMillis() != 0);
     }
 
     /** The failure detector waits longer for each probe if zones are far apart. */

@@ -2,7 +2,11 @@ package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
 import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.NodeTimes;
+import org.jspecify.annotations.Nullable;
 
 /** Checks that a key of a strong bucket can be used while more than half of its owners can be reached. */
 public final class MajoritiesAreServed extends LiveChecker {
@@ -15,9 +19,21 @@ public final class MajoritiesAreServed extends LiveChecker {
 
     /** A request has got no answer that decides it. */
     public void unanswered(NodeId asked, Key key, String request, long askedNanos) {
-        judged();
-        if (cluster.availability().mustDecide(asked, key, askedNanos)) {
+        if (judges(excuse(asked, request, askedNanos)) && cluster.availability().mustDecide(asked, key, askedNanos)) {
             addFinding(key + " at " + asked + ": " + request);
         }
+    }
+
+    private @Nullable Excuse excuse(NodeId asked, String request, long askedNanos) {
+        NodeTimes times = cluster.history().times();
+        if (request.contains(Now.NOT_CONFIRMED)
+                && times.during(asked, askedNanos, nowNanos()).anyMatch(each -> each.trust() == Now.Trust.JUMPED)) {
+            return Excuse.CLOCK_WITHOUT_WITNESS;
+        }
+        // A proposer whose time is far ahead takes the write for late.
+        return times.spreadMillis(askedNanos, nowNanos())
+                        > cluster.limits().retryWindow().skewMillis()
+                ? times.excuse(askedNanos, nowNanos())
+                : null;
     }
 }

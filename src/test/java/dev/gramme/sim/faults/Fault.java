@@ -182,7 +182,7 @@ public enum Fault {
     CHANGE_REPLICAS,
     /** A third of the versions sent to replicas get lost, so many writes lie on a bare quorum. */
     LOSE_VERSIONS,
-    /** One wall clock is days or decades off for a while, at times across a restart. */
+    /** One wall clock is off by 0.3 to 2 s, days or decades for a while, at times across a restart. */
     WRONG_CLOCK,
     /** All wall clocks are set forwards or back by hours, at once. */
     CLOCKS_STEP,

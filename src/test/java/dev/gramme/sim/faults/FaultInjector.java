@@ -80,9 +80,7 @@ public final class FaultInjector {
                         random.unit(),
                         faults.contains(Fault.LATE_COPIES) ? random.unit() * 0.2 : 0,
                         faults.contains(Fault.HIGH_LATENCY)));
-        if (faults.contains(Fault.CLOCK_SKEW)) {
-            cluster.nodes().forEach(n -> n.clock().skew(random.between(-30_000, 30_000), 0.99 + random.unit() * 0.02));
-        }
+
         for (Fault fault : faults) {
             // Each fault has a random stream of its own, so that removing one from a scenario does not shift the
             // others.
@@ -98,7 +96,7 @@ public final class FaultInjector {
                 wipeAndFoundAgain(cluster.nodes().getFirst(), dice);
             } else if (fault == Fault.LONG_PAUSE) {
                 timeline.after(Timeline.SECOND, () -> cluster.whenStrongWriteWaits(this::pauseForLong));
-            } else if (fault == Fault.WRONG_CLOCK || fault == Fault.CLOCKS_STEP) {
+            } else if (ClockFaults.ALL.contains(fault)) {
                 new ClockFaults(cluster, dice, () -> healed).begin(fault);
             } else if (fault == Fault.CUT_SITE) {
                 cutSites(dice);
@@ -225,6 +223,7 @@ public final class FaultInjector {
                     LATE_COPIES,
                     HIGH_LATENCY,
                     CLOCK_SKEW,
+                    CLOCK_JUMP,
                     WRONG_CLOCK,
                     CLOCKS_STEP,
                     FLAPPING,
@@ -303,11 +302,7 @@ public final class FaultInjector {
             case DISK_FULL -> applyFor(nanos, node::fillDisk, node::freeDisk);
             case FORCE_FAILS -> applyFor(nanos, () -> node.disk().breakAtNextForce(), node::start);
             case SLOW_DISK -> slowDisks(dice.chance(0.5) ? List.of(node) : cluster.nodes(), dice, nanos);
-            case CLOCK_JUMP -> {
-                // Some jumps are larger than other nodes' clocks may follow (HybridLogicalClock.MAX_DRIFT_MILLIS).
-                long maxMillis = dice.chance(0.2) ? 3 * 3_600_000 : 600_000;
-                jumpClock(node, dice.between(-maxMillis, maxMillis));
-            }
+
             case PAUSE -> applyFor(Math.min(nanos, MAX_PAUSE_NANOS), node::pause, node::resume);
             case NEW_ADDRESS -> {
                 node.changeAddress();
@@ -397,11 +392,6 @@ public final class FaultInjector {
         if (!healed) {
             applyFor(downNanos, node::crash, node::start);
         }
-    }
-
-    private void jumpClock(SimNode node, long millis) {
-        node.note("has its wall clock jump by " + millis + " ms");
-        node.clock().jump(millis);
     }
 
     private void split(NetworkSplit split, long nanos) {

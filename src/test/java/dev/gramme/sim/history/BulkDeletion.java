@@ -127,9 +127,20 @@ public final class BulkDeletion {
      * answer was late, an earlier attempt may have begun the delete, when the version's node could not be reached.
      */
     public boolean canDate(VersionLedger.KnownVersion version, History history) {
-        return history.clocksAgree()
+        Write write = history.writes().get(version.write());
+        long fromNanos = Math.min(invokedNanos, write.beganNanos());
+        return !history.times().mayReorder(gapNanos(write), fromNanos, Math.max(begunNanos, version.atNanos()))
                 || (begunNanos - invokedNanos < FIRST_ATTEMPT_NANOS
                         && history.ledger().isNodeKnown(version, invokedNanos, begunNanos));
+    }
+
+    public long invokedNanos() {
+        return invokedNanos;
+    }
+
+    /** Returns the time between the write and the beginning of the delete; 0 if they overlap. */
+    public long gapNanos(Write write) {
+        return Math.max(0, Math.max(write.beganNanos() - begunNanos, invokedNanos - write.endedNanos()));
     }
 
     /** Returns a get that would have to see at least as much as this delete. */

@@ -44,7 +44,7 @@ public final class History {
     private final int replicas;
     private final long maxUnforcedNanos;
     private final Tally tally = new Tally();
-    private final Datings datings = new Datings();
+    private final NodeTimes times = new NodeTimes();
     private final VersionLedger ledger = new VersionLedger();
     private final PurgedStates purgedStates = new PurgedStates();
     private final List<Write> writes = new ArrayList<>();
@@ -253,18 +253,8 @@ public final class History {
         return reads;
     }
 
-    public Datings datings() {
-        return datings;
-    }
-
-    /** Returns whether every wall clock always showed the simulated time. */
-    public boolean clocksAgree() {
-        for (VersionLedger.KnownVersion known : ledger.all()) {
-            if (known.aheadMillis() != 0) {
-                return false;
-            }
-        }
-        return writes.stream().flatMap(write -> write.attempts().stream()).allMatch(a -> a.aheadMillis() == 0);
+    public NodeTimes times() {
+        return times;
     }
 
     /** Returns whether any disk lost data. */
@@ -333,7 +323,7 @@ public final class History {
             if (other.atNanos() <= untilNanos
                     && other.key().equals(write.key())
                     && other.write() != write.number()
-                    && write.mayHaveExpired(other.atNanos(), other.aheadMillis())) {
+                    && write.mayHaveExpired(other.atNanos(), other.aheadMillis(), times)) {
                 return true;
             }
         }

@@ -107,11 +107,16 @@ public final class Write {
      * Returns whether a node with this clock error may have seen the value as expired at this time. The time to live
      * counts from the request, by the clock of the asked node.
      */
-    boolean mayHaveExpired(long atNanos, long aheadMillis) {
+    boolean mayHaveExpired(long atNanos, long aheadMillis, NodeTimes times) {
         return ttlSeconds > 0
                 && attempts.stream()
                         .anyMatch(a -> atNanos - a.invokedNanos()
-                                >= (ttlSeconds * 1_000L + a.aheadMillis() - aheadMillis - 2) * NANOS_PER_MILLI);
+                                >= (ttlSeconds * 1_000L
+                                                + times.lowestAheadMillis(
+                                                        a, a.outcome() == null ? atNanos : a.answeredNanos())
+                                                - aheadMillis
+                                                - 2)
+                                        * NANOS_PER_MILLI);
     }
 
     /** Returns the attempts in the order in which they ended. */
@@ -153,6 +158,15 @@ public final class Write {
                         ? attempt.answeredNanos()
                         : Long.MAX_VALUE)
                 .max()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns when the write was first acknowledged; {@link Long#MAX_VALUE} if never. */
+    public long acknowledgedNanos() {
+        return attempts.stream()
+                .filter(Attempt::acknowledged)
+                .mapToLong(Attempt::answeredNanos)
+                .min()
                 .orElse(Long.MAX_VALUE);
     }
 

@@ -70,6 +70,8 @@ public final class Circumstances {
         if (fromNanos < upgradedNanos) {
             history.recordMixedPrograms();
         }
+        history.times().recordBound(0, 0, Long.MAX_VALUE);
+        wrongClocks.forEach(clock -> history.times().recordBound(clock.errorMillis, clock.fromNanos, clock.untilNanos));
         lostDisks.stream()
                 .filter(lost -> lost.atNanos >= fromNanos && lost.atNanos <= untilNanos)
                 .forEach(lost -> history.recordLoss(lost.node, History.Loss.WIPED_DISK, lost.atNanos));

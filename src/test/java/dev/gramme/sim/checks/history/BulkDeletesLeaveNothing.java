@@ -1,6 +1,7 @@
 package dev.gramme.sim.checks.history;
 
 import dev.gramme.sim.history.BulkDeletion;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Write;
@@ -10,7 +11,7 @@ import java.util.List;
 /**
  * Checks that nothing is left of what a background delete had to delete, once it says that it is done: of each value
  * that a strict read at its beginning would have found. Values that expire are left out. So are those of nodes that
- * were killed or could not be reached, if clocks differ.
+ * were killed or could not be reached, if the nodes' times were too far apart to date them.
  */
 public final class BulkDeletesLeaveNothing implements Checker {
     @Override
@@ -33,7 +34,12 @@ public final class BulkDeletesLeaveNothing implements Checker {
             if (write.ttlSeconds() == 0
                     && bulk.isAfter(write)
                     && StrictReadsSeeWrites.mustSee(bulk.asReadOf(write.key()), write, history)
-                    && bulk.canDate(history.ledger().require(value.dot()), history)) {
+                    && history.tally()
+                            .judges(
+                                    BulkDeletesLeaveNothing.class,
+                                    bulk.canDate(history.ledger().require(value.dot()), history)
+                                            ? null
+                                            : Excuse.ORDERED_BY_CLOCKS)) {
                 found.add(bulk + " is done, and has left " + history.ledger().require(value.dot()) + ": "
                         + finalState.describe(history));
             }

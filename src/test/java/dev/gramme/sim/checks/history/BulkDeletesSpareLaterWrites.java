@@ -1,7 +1,9 @@
 package dev.gramme.sim.checks.history;
 
+import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.BulkDeletion;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.VersionLedger;
@@ -12,10 +14,13 @@ import java.util.List;
 /**
  * Checks that a background delete removes no value whose client began to write it after the delete had begun. It looks
  * at the versions that each single delete replaces. In a last-write-wins bucket, the delete must also be earlier than
- * such a value. If clocks differ, this does not hold for values of nodes that were killed, joined later, or could not
- * be reached at the beginning.
+ * such a value. Clocks decide that, and also date the values of nodes that were killed, joined later, or could not be
+ * reached at the beginning.
  */
 public final class BulkDeletesSpareLaterWrites implements Checker {
+    /** A coordinator that is this far behind takes a backdated tombstone for prompt, and dates it anew. */
+    private static final long BACKDATED_NANOS = 750 * Timeline.MILLI;
+
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
@@ -35,14 +40,16 @@ public final class BulkDeletesSpareLaterWrites implements Checker {
             if (!write.key().equals(delete.key()) || write.delete() || !bulk.isBefore(write)) {
                 continue;
             }
-            if (delete.seen().versions().get(known.number())
-                    && bulk.canDate(known, history)
-                    && !wasReplaced(known, delete, history)) {
-                found.add(bulk + " has deleted " + known + ", which was written later");
-            } else if (Bucket.isLastWriteWins(write.key())
-                    && history.clocksAgree()
-                    && isBeaten(known, delete, history)) {
-                found.add(bulk + " hides " + known + ", which was written later");
+            boolean isDeleted = delete.seen().versions().get(known.number()) && !wasReplaced(known, delete, history);
+            boolean isHidden = Bucket.isLastWriteWins(write.key()) && isBeaten(known, delete, history);
+            long gapNanos = Math.min(bulk.gapNanos(write), BACKDATED_NANOS);
+            long untilNanos = Math.max(known.atNanos(), delete.endedNanos());
+            boolean isByClocks = isDeleted
+                    ? !bulk.canDate(known, history)
+                    : isHidden && history.times().mayReorder(gapNanos, bulk.invokedNanos(), untilNanos);
+            if (history.tally().judges(BulkDeletesSpareLaterWrites.class, isByClocks ? Excuse.ORDERED_BY_CLOCKS : null)
+                    && (isDeleted || isHidden)) {
+                found.add(bulk + (isDeleted ? " has deleted " : " hides ") + known + ", which was written later");
             }
         }
     }

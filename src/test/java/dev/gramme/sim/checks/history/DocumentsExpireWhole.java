@@ -31,8 +31,9 @@ public final class DocumentsExpireWhole implements Checker {
                     || later.stream().anyMatch(change -> !isAdditionOrExpiryAfter(put, change))) {
                 continue;
             }
+            history.tally().judged(getClass());
             boolean isThere = shown.content().items().contains(put.write().name());
-            if (isThere && later.size() <= 1 && hasExpired(put.write(), shown.read())) {
+            if (isThere && later.size() <= 1 && hasExpired(put.write(), shown.read(), history)) {
                 found.add(shown.read().describe() + " shows the expired " + put.write() + ": " + shown.content());
             }
             if (!isThere
@@ -53,10 +54,13 @@ public final class DocumentsExpireWhole implements Checker {
                 && change.write().beganNanos() >= put.write().endedNanos();
     }
 
-    private static boolean hasExpired(Write put, Read read) {
+    private static boolean hasExpired(Write put, Read read, History history) {
         return put.ttlSeconds() > 0
                 && put.attempts().stream().allMatch(attempt -> {
-                    long lifeMillis = put.ttlSeconds() * 1_000L + attempt.aheadMillis() - read.aheadAtStartMillis() + 2;
+                    long lifeMillis = put.ttlSeconds() * 1_000L
+                            + history.times().highestAheadMillis(attempt, attempt.answeredNanos())
+                            - Math.min(read.aheadAtStartMillis(), read.aheadAtEndMillis())
+                            + 2;
                     return read.invokedNanos() > attempt.answeredNanos() + lifeMillis * Timeline.MILLI;
                 });
     }

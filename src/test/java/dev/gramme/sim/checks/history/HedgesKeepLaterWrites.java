@@ -3,6 +3,7 @@ package dev.gramme.sim.checks.history;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.VersionLedger;
@@ -21,32 +22,42 @@ public final class HedgesKeepLaterWrites implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
-        if (!history.clocksAgree()) {
-            return found;
-        }
+
         List<Write> hedged = history.writes().stream()
                 .filter(write -> write.client().equals(CLIENT) && write.acknowledged())
                 .toList();
         for (VersionLedger.KnownVersion version : history.ledger().all()) {
             Write write = history.writes().get(version.write());
             if (hedged.contains(write)) {
+                history.tally().judged(getClass());
                 // The client makes one write at a time.
                 List<Write> later = hedged.stream()
                         .filter(other -> other.key().equals(write.key()) && other.number() > write.number())
                         .toList();
                 later.stream()
                         .filter(other -> write.hasSeen(other) || outranks(version, other))
+                        .filter(other -> isBeyondSkew(version, write, other, history))
                         .limit(1)
                         .forEach(other -> found.add(version + " has undone the later " + other + " of " + write.key()));
                 if (later.stream()
-                                .filter(other -> other.beganNanos() < version.atNanos())
-                                .count()
-                        > ReplacedWrites.MAX_REPLACED) {
+                                        .filter(other -> other.beganNanos() < version.atNanos())
+                                        .count()
+                                > ReplacedWrites.MAX_REPLACED
+                        && isBeyondSkew(version, write, later.getFirst(), history)) {
                     found.add(version + " has acted again, after " + write.key() + " had forgotten it");
                 }
             }
         }
         return found;
+    }
+
+    private static boolean isBeyondSkew(VersionLedger.KnownVersion copy, Write hedged, Write later, History history) {
+        boolean isByClocks = history.times()
+                .mayReorder(
+                        later.beganNanos() - hedged.acknowledgedNanos(),
+                        hedged.beganNanos(),
+                        Math.max(copy.atNanos(), later.acknowledgedNanos()));
+        return history.tally().judges(HedgesKeepLaterWrites.class, isByClocks ? Excuse.ORDERED_BY_CLOCKS : null);
     }
 
     private static boolean outranks(VersionLedger.KnownVersion version, Write later) {

@@ -3,6 +3,7 @@ package dev.gramme.sim.checks.history;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
@@ -14,8 +15,7 @@ import java.util.List;
  * Checks last-write-wins buckets: a write that ended before an acknowledged one began never appears in its place. This
  * also holds if the later write is a delete or has expired, and if a delayed copy of the earlier one arrives after it.
  *
- * <p>The checker skips simulations whose clocks disagree, because their timestamps may order the two writes
- * differently.
+ * <p>Two writes may change places only if they are closer than the nodes' times were apart at that moment.
  */
 public final class LaterWritesWin implements Checker {
     /**
@@ -27,9 +27,7 @@ public final class LaterWritesWin implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
-        if (!history.clocksAgree()) {
-            return found;
-        }
+
         for (Write later : history.writes()) {
             if (!later.acknowledged() || !Bucket.isLastWriteWins(later.key())) {
                 continue;
@@ -53,24 +51,26 @@ public final class LaterWritesWin implements Checker {
     private static void check(Write later, List<Version> siblings, String where, History history, List<String> found) {
         for (Version sibling : siblings) {
             Write shown = history.writeOf(sibling);
-            if (endedBefore(shown, later) && !history.ledger().isAltered(sibling.dot())) {
+            long gapNanos = later.beganNanos() - datedNanos(shown);
+            boolean hides = gapNanos > 0 && !history.ledger().isAltered(sibling.dot());
+            long untilNanos = Math.max(
+                    later.acknowledgedNanos(),
+                    history.ledger().require(sibling.dot()).atNanos());
+            boolean isByClocks = hides && history.times().mayReorder(gapNanos, shown.beganNanos(), untilNanos);
+            if (history.tally().judges(LaterWritesWin.class, isByClocks ? Excuse.ORDERED_BY_CLOCKS : null) && hides) {
                 found.add(history.ledger().require(sibling.dot()) + " hides the acknowledged " + later
                         + ", which began after it had ended: " + where);
             }
         }
     }
 
-    /**
-     * Returns whether the earlier write ended before the later one began. An attempt without an answer never ends,
-     * because a node may still carry it out.
-     */
-    private static boolean endedBefore(Write earlier, Write later) {
-        long began = later.attempts().stream()
-                .mapToLong(Write.Attempt::invokedNanos)
-                .min()
-                .orElse(0);
-        return earlier.attempts().stream()
-                .allMatch(a ->
-                        a.outcome() != null && a.answeredNanos() < began && a.invokedNanos() + ADMISSION_NANOS < began);
+    /** Returns until when the write may have been dated. A node may still carry out an attempt without an answer. */
+    private static long datedNanos(Write write) {
+        return write.attempts().stream()
+                .mapToLong(a -> a.outcome() == null
+                        ? Long.MAX_VALUE
+                        : Math.max(a.answeredNanos(), a.invokedNanos() + ADMISSION_NANOS))
+                .max()
+                .orElse(Long.MAX_VALUE);
     }
 }
