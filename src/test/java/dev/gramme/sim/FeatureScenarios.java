@@ -135,6 +135,9 @@ final class FeatureScenarios {
                     .with(Workload.ITEMS),
             of("items during network partitions", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP, Fault.PAUSE)
                     .with(Workload.ITEMS),
+            of("items that arrive later than their keys remember", Fault.DELAY, Fault.SLOW_DISK)
+                    .with(Workload.ITEMS)
+                    .with(Feature.SHORT_MEMORIES),
             of("items during long pauses", Fault.LONG_PAUSE)
                     .with(Workload.ITEMS)
                     .withFaultSeconds(26),

@@ -32,8 +32,7 @@ import java.util.Optional;
  * @param deadlineMillis equal to {@code hedgeMillis} in the first attempt, and later in all others
  */
 public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMillis) {
-    /** Each member's time is within two seconds of the median. */
-    private static final long MAX_SKEW_MILLIS = 4_000;
+    private static final long MAX_SKEW_MILLIS = RetryWindow.DEFAULT.skewMillis();
 
     /** Changes of a busy document wait for each other, and a document remembers thousands of them. */
     private static final long DOCUMENT_GRACE_MILLIS = 250;

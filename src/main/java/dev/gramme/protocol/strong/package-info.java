@@ -29,9 +29,8 @@
  * <p>The state remembers its {@linkplain RecentRequests recent requests}, also those that it has
  * refused. So a request that two owners carry out, or that a client repeats, has one result.
  *
- * <p>A busy key remembers a request for 15 seconds, but deadlines are longer and processes pause. So a node sends a
- * write to no further proposer after 5 seconds, and a proposer that has held one for 5 seconds applies it only if the
- * key can't have forgotten anything. That leaves 5 seconds for the network and for clock skew.
+ * <p>A busy key remembers a request for 15 seconds, but deadlines are longer and processes pause. So a write carries
+ * its date, and a proposer applies it only if the key can't have forgotten a copy since then.
  *
  * <p>A {@linkplain dev.gramme.protocol.transaction transaction} may lock a key. The lock is part of the accepted state.
  * Writes that meet it wait at the proposer, and the key does not remember that they did. So a write that still waits
@@ -98,8 +97,8 @@
  * <ul>
  *   <li>A disk that is rolled back while no member that could tell is reachable (see {@code controlplane.rollback}).
  *       The node has then forgotten votes without knowing it.
- *   <li>A copy of a write to a busy key that is delayed for longer than the key remembers, where no node can notice it:
- *       in the network, or in a suspended machine whose monotonic clock stands still.
+ *   <li>A copy of a write to a busy key that is delayed for longer than the key remembers before it has a date, or
+ *       in a suspended machine whose monotonic clock stands still.
  *   <li>Two owners of a key that lose their data at the same time or during one change of the ring.
  *   <li>The forced removal of more than half of a key's owners.
  * </ul>

@@ -1,5 +1,7 @@
 package dev.gramme.protocol.tombstone;
 
+import dev.gramme.model.version.RetryWindow;
+
 /**
  * When tombstones are purged, and how much a purge may write at once.
  *
@@ -15,7 +17,7 @@ package dev.gramme.protocol.tombstone;
  */
 public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, long keptBytes) {
     /** As long as {@link dev.gramme.model.version.ReplacedWrites} recognises a retry. */
-    public static final long DEFAULT_AGE_MILLIS = 86_400_000L;
+    public static final long DEFAULT_AGE_MILLIS = RetryWindow.DAY_MILLIS;
 
     /** The highest {@link #keptBytes}, however many bytes the commit log can queue. */
     public static final long MAX_KEPT_BYTES = 4 << 20;

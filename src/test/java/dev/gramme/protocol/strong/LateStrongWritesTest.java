@@ -8,6 +8,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -18,6 +19,9 @@ import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -101,5 +105,29 @@ class LateStrongWritesTest {
                 new PutCommand(KEY, cluster.get(entry, KEY).versions().context(), 0, tombstone, RequestOptions.DEFAULT);
 
         assertThat(outcomeOf(aged(delete, 60_000))).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 17})
+    void only_an_older_proposer_must_get_a_write_while_it_is_fresh(int format) {
+        SortedMap<NodeId, Integer> formats = new TreeMap<>();
+        cluster.owners(KEY).forEach(owner -> formats.put(owner, format));
+        cluster.setView(
+                entry,
+                Views.of(
+                        cluster.view().topology(),
+                        cluster.view().liveness(),
+                        new TreeSet<>(),
+                        formats,
+                        new TreeMap<>()));
+        List<Message.CoordinatePut> sent = new ArrayList<>();
+        cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut copy && sent.add(copy);
+        cluster.send(entry, put("v").withTimeoutMillis(30_000));
+        cluster.pass(WINDOW.freshMillis());
+        int whileFresh = sent.size();
+
+        cluster.deliver(proposer, entry, new Message.Declined(sent.getFirst().id(), false, false));
+
+        assertThat(sent).hasSize(format == 16 ? whileFresh : whileFresh + 1);
     }
 }
