@@ -21,6 +21,7 @@ import dev.gramme.protocol.dataplane.EmptyOutboxStore;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.outbox.DeliveryQueue;
 import dev.gramme.testing.generators.TestBudget;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,7 @@ class PassesTest implements IndexStore {
             new EntryRequests(new PendingRequests()));
     private boolean isIncomplete = true;
     private int checks;
+    private final List<KeyRange> listed = new ArrayList<>();
     private long millis;
 
     /** Entries of a dropped index may still arrive after the first check. */
@@ -48,6 +50,16 @@ class PassesTest implements IndexStore {
         pass(30_000);
 
         assertThat(checks).isGreaterThan(1);
+    }
+
+    @Test
+    void marks_are_listed_beyond_a_page_that_ends_early() {
+        isIncomplete = false;
+
+        pass(30_000);
+
+        assertThat(listed.get(1))
+                .isEqualTo(listed.getFirst().behind(listed.getFirst().from()));
     }
 
     private void pass(long forMillis) {
@@ -66,7 +78,8 @@ class PassesTest implements IndexStore {
 
     @Override
     public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
-        return new KeyPage(List.of(), null);
+        listed.add(range);
+        return new KeyPage(List.of(), listed.size() == 1 ? range.from() : null);
     }
 
     @Override

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * whole batch again with the same idempotency keys.
  */
 public final class Batcher {
+    /** Batches write without contexts, so fewer keys would reach the limit of siblings. */
+    private static final int KEYS = 60;
+
     private static final int MAX_OPERATIONS = 24;
     private static final int MAX_ATTEMPTS = 3;
     private static final int TIMEOUT_MILLIS = 1_000;
@@ -67,8 +70,7 @@ public final class Batcher {
         SortedMap<Key, List<@Nullable Write>> batch = new TreeMap<>();
         for (int i = 1 + random.below(MAX_OPERATIONS); i > 0; i--) {
             String bucket = random.chance(0.5) ? Bucket.SIBLINGS : Bucket.LAST_WRITE_WINS;
-            Key key =
-                    cluster.key(bucket, "cold", random.below(cluster.workload().coldKeys()));
+            Key key = cluster.key(bucket, "cold", random.below(KEYS));
             Write write = random.chance(0.3)
                     ? null
                     : cluster.history().write("batcher", key, random.chance(0.1), CausalPast.NOTHING, 0);
