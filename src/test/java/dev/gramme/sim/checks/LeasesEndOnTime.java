@@ -14,8 +14,10 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.NodeTimes;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -29,6 +31,9 @@ public final class LeasesEndOnTime extends LiveChecker {
 
     /** The ends that the attempts at each lease may have given it. */
     private final Map<Lease, LongSummaryStatistics> ends = new HashMap<>();
+
+    /** The keys of those leases. Transactions use others, whose values outlive their expiry while they are locked. */
+    private final Set<Key> leased = new HashSet<>();
 
     private Consumer<SimNode> beforeNext = node -> {};
 
@@ -55,6 +60,7 @@ public final class LeasesEndOnTime extends LiveChecker {
         SimNode node = cluster.node(process.node());
         beforeNext.accept(node);
         beforeNext = any -> {};
+        leased.add(command.key());
         ends.computeIfAbsent(leaseOf(command), first -> new LongSummaryStatistics())
                 .accept(node.now().wallMillis() + process.time().doubtMillis() + ttlSeconds * 1_000L);
     }
@@ -77,8 +83,7 @@ public final class LeasesEndOnTime extends LiveChecker {
         long askedMillis = asked.clock().trueMillis();
         long aheadMillis = asked.clock().aheadMillis();
         return outcome -> {
-            // The other strong buckets have transactions, under whose locks no value expires.
-            if (key.bucket().equals(Bucket.STRONG) && outcome instanceof GetOutcome.Read read) {
+            if (leased.contains(key) && outcome instanceof GetOutcome.Read read) {
                 read.visible().values().stream()
                         .map(Version::content)
                         .filter(content -> content.expiresMillis() != 0)
