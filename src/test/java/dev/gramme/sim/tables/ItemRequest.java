@@ -56,7 +56,9 @@ final class ItemRequest {
         this.node = node;
         this.process = process;
         this.used = used;
-        this.usualCopies = Math.min(2, process.topology().fewestReplicas());
+        this.usualCopies = Math.min(
+                Math.min(2, process.topology().fewestReplicas()),
+                process.topology().settled().members().size());
         this.cluster = node.cluster();
         this.table = Table.parse(bucket.bucket(), bucket.table().text());
         this.key = Key.of(bucket.bucket(), item);

@@ -98,7 +98,8 @@ final class SlowUpkeep extends TablesOfProcess {
     @Override
     public void after(int millis, Consumer<Now> then) {
         if (!isStopped) {
-            super.after(millis, then);
+            // Exact timers would keep the deletes in step, so that with tiny queues they refuse each other forever.
+            super.after(millis + random.below(1 + millis / 4), then);
         }
     }
 }
