@@ -77,13 +77,14 @@ class DeletedTableGuardTest {
 
     /** Returns whether each kind of request succeeds. */
     private List<Boolean> successesAt(NodeId node) {
-        long survey = cluster.send(node, new ListCommand.Survey(page(key.bucket(), false), 8));
+        ListCommand.Keys ofIndex = page('#' + key.bucket() + "#byCity#1", false);
+        long survey = cluster.send(node, new ListCommand.Survey(ofIndex, 8));
         return List.of(
                 cluster.get(node, key, BRIEF) instanceof GetOutcome.Read,
                 cluster.put(node, put()) instanceof PutOutcome.Written,
                 cluster.list(node, page(key.bucket(), false)) instanceof ListOutcome.Keys,
                 cluster.list(node, page(key.bucket(), true)) instanceof ListOutcome.Keys,
-                cluster.list(node, page('#' + key.bucket() + "#byCity#1", false)) instanceof ListOutcome.Keys,
+                cluster.list(node, ofIndex) instanceof ListOutcome.Keys,
                 cluster.list(node, sortedPage()) instanceof ListOutcome.Keys,
                 cluster.lists.get(survey) instanceof ListOutcome.Survey found
                         && !found.pages().isEmpty());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
@@ -27,6 +28,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
@@ -183,12 +185,14 @@ class StrayWritesTest {
         agreeAfterDelete();
         VersionSet state = three.held(first, KEY);
         List<Message.KeyState> entries = List.of(new Message.KeyState(KEY, StateDigest.of(state), state));
+        KeyPage listed = new KeyPage(List.of(new KeyPage.ListedKey(KEY.fullName(), true, 1, state)), null);
         BackupPage page = new BackupPage(true, entries, true);
 
         assertThat(BackupPage.decode(page.encode())).isEqualTo(page);
         for (Message message : List.of(
                 new VoteRequest.Accept(1, KEY, 1, state),
                 new Vote(1, ReplicaStatus.OK, true, Ballot.NONE, false, state),
+                new ListReply.Keys(1, ReplicaStatus.OK, listed, PurgeFence.NONE),
                 new Message.StatesPage(1, ReplicaStatus.OK, entries, true))) {
             assertThat(MessageCodec.decode(MessageCodec.encode(message))).isEqualTo(message);
             assertThat(MessageCodec.formatOf(message)).isEqualTo(17);
