@@ -6,6 +6,8 @@ import java.util.Set;
 public enum Feature {
     /** Most keys are not in memory, so that events wait for {@link SlowReads}. */
     SLOW_READS,
+    /** Timers fire up to 20 ms late, as on a busy host. */
+    LATE_TIMERS,
     /** Queues are so short that nodes refuse requests as overloaded. */
     TINY_QUEUES,
     /** Keys forget their writes within a run. */

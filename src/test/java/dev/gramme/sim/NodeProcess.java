@@ -102,6 +102,8 @@ public final class NodeProcess {
     private final ClientRequests requests;
     private final RecordingIncompletePartitions losses;
     private final String address;
+    private final long startedNanos;
+    private final long timerStepNanos;
     private final boolean hasSeeds;
     private final EffectRunner effectRunner;
     private final ChangeStreams streams;
@@ -126,6 +128,10 @@ public final class NodeProcess {
     NodeProcess(SimNode node, long bootId, boolean hasSeeds) {
         this.node = node;
         this.cluster = node.cluster();
+        this.startedNanos = cluster.timeline().nowNanos();
+        this.timerStepNanos = cluster.scenario().has(Feature.LATE_TIMERS)
+                ? 20 * Timeline.MILLI - Math.floorMod(bootId, Timeline.MILLI)
+                : 1;
         this.hasSeeds = hasSeeds;
         this.requests = new ClientRequests(this, cluster);
         this.address = node.address();
@@ -487,10 +493,11 @@ public final class NodeProcess {
     }
 
     private void tickAfter(int loop, long delayNanos) {
-        long at = cluster.timeline().nowNanos() + delayNanos;
+        long dueAt = cluster.timeline().nowNanos() + delayNanos;
+        long at = dueAt + Math.floorMod(startedNanos - dueAt, timerStepNanos);
         if (at < ticksAt[loop + 1]) {
             ticksAt[loop + 1] = at;
-            cluster.timeline().after(delayNanos, () -> tick(loop, at));
+            cluster.timeline().at(at, () -> tick(loop, at));
         }
     }
 

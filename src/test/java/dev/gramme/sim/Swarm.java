@@ -108,6 +108,7 @@ public final class Swarm {
     private static double share(Feature feature, double usual) {
         return switch (feature) {
             case SLOW_READS, SHORT_MEMORIES, SMALL_PAGES -> 0.4;
+            case LATE_TIMERS -> 0.6;
             case TINY_QUEUES -> 0.04;
             default -> usual;
         };
@@ -171,7 +172,8 @@ public final class Swarm {
 
     private static int formatOf(Feature feature) {
         return switch (feature) {
-            case SLOW_READS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS -> Formats.FIRST;
+            case SLOW_READS, LATE_TIMERS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS ->
+                Formats.FIRST;
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;

@@ -17,15 +17,14 @@
  *
  * <h2>Running seeds and reading one</h2>
  *
- * <p>{@code SimulationTest} runs seeds 1 to 200. The system properties {@code simulation.first} and
+ * <p>{@code SimulationTest} runs every named scenario, and seeds 1 to 150. {@code simulation.first} and
  * {@code simulation.seeds} choose others. A failed test lists the findings of each seed, and the command that prints
  * every event of that run:
  *
  * <pre>mvn test -Dtest=SimulationTest -Dsimulation.seed=59 '-Dsimulation.scenario=full disks'</pre>
  *
- * <p>Without a scenario the seed runs in the one that {@code SimulationTest} gives it. That one also has one or two
- * background deletes, some documents, some strong keys and an index, most of its values are records, and its name says
- * so.
+ * <p>Without a scenario, {@link Swarm} draws one from the seed. Its name lists the features and faults that were added,
+ * as in {@code crashes + STRONG_KEYS + WRONG_CLOCK}, so leaving some out narrows a finding down.
  *
  * <p>A line begins with the simulated time in seconds:
  *
@@ -40,8 +39,7 @@
  *
  * <h2>Faults</h2>
  *
- * <p>{@link dev.gramme.sim.faults.Fault} describes each of them. Even seeds get a random subset, odd seeds a named
- * scenario.
+ * <p>{@link dev.gramme.sim.faults.Fault} describes each of them.
  *
  * <table>
  * <caption>Faults by place</caption>
@@ -63,24 +61,9 @@
  *
  * <h2>Checkers</h2>
  *
- * <p>The checkers in {@link dev.gramme.sim.history} know only what clients can see. They look at the whole run at the
- * end. These look inside the nodes:
- *
- * <table>
- * <caption>Checkers that look inside the nodes</caption>
- * <tr><th>checker</th><th>what must be true</th></tr>
- * <tr><td>{@link dev.gramme.sim.checks.AcknowledgementsAreDurable}</td><td>W disks have each acknowledged
- * write</td></tr> <tr><td>{@link dev.gramme.sim.checks.WritesStayReadable}</td><td>no ring change hides an acknowledged
- * write</td></tr> <tr><td>{@link dev.gramme.sim.checks.RingChangesFollowRules}</td><td>nodes report their progress
- * truthfully while the ring changes</td></tr> <tr><td>{@link dev.gramme.sim.checks.SettledRings}</td><td>all nodes
- * agree on each ring, and it is balanced</td></tr> <tr><td>{@link
- * dev.gramme.sim.checks.BackgroundWorkIsAdmitted}</td><td>background work waits for clients</td></tr> <tr><td>{@link
- * dev.gramme.sim.checks.IdempotencyKeysNameOneWrite}</td><td>no idempotency key names two writes</td></tr>
- * <tr><td>{@link dev.gramme.sim.checks.VotesAreDurable}</td><td>votes on strong keys are on the voters' disks</td></tr>
- * <tr><td>{@link dev.gramme.sim.checks.MajoritiesAreServed}</td><td>most owners suffice for a strong key</td></tr>
- * <tr><td>{@link dev.gramme.sim.checks.ClusterConverges}</td><td>a healed cluster repairs itself, even without
- * reads</td></tr> <tr><td>{@link dev.gramme.sim.checks.RepeatsChangeNothing}</td><td>a repeated request leaves the same
- * state</td></tr> </table>
+ * <p>The checkers in {@code checks.history} know only what clients can see, and look at the whole run at the end. The
+ * others look inside the nodes. Each is named after its promise. It may let an operation pass only for an
+ * {@link dev.gramme.sim.history.Excuse}, and counts what it has judged in a {@link dev.gramme.sim.history.Tally}.
  *
  * <p>The {@link dev.gramme.sim.mutants} check the checkers. Each is a node with one broken rule, and its checker must
  * notice.
