@@ -83,6 +83,13 @@ class TransactionSafetyTest {
         assertWrittenInTheEnd();
     }
 
+    @Test
+    void no_time_to_live_is_set_just_after_a_jump_of_the_clock() {
+        nodes.trust = Now.Trust.JUMPED;
+
+        assertThat(begin()).containsExactly(new Transaction.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, false));
+    }
+
     private List<Transaction.Outcome> begin() {
         Content value = Content.value(VALUE, "").withIdempotencyKey(Bytes.utf8("put"));
         List<Transaction.Operation> puts = KEYS.stream()
