@@ -25,6 +25,7 @@ import dev.gramme.sim.checks.history.ListingsAreComplete;
 import dev.gramme.sim.clients.BankClient;
 import dev.gramme.sim.clients.Batcher;
 import dev.gramme.sim.clients.BulkDeleter;
+import dev.gramme.sim.clients.BusyDocumentClient;
 import dev.gramme.sim.clients.CatalogueClient;
 import dev.gramme.sim.clients.Client;
 import dev.gramme.sim.clients.DocumentClient;
@@ -186,6 +187,7 @@ public final class Simulation {
         documentClients.forEach(DocumentClient::begin);
         ExpiryClient.begin(cluster);
         HedgingClient.begin(cluster);
+        BusyDocumentClient.begin(cluster);
         List<StrongClient> strongClients = StrongClient.of(cluster);
         strongClients.forEach(StrongClient::begin);
         List<ItemClient> itemClients = ItemClient.of(cluster);

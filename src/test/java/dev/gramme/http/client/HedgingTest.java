@@ -120,6 +120,27 @@ class HedgingTest {
     }
 
     @Test
+    void the_node_that_has_won_hears_of_a_hedge_whose_outcome_is_unknown() {
+        CompletableFuture<FakeRing.Batch> reminder = new CompletableFuture<>();
+        ring.writes = batch -> {
+            if (batch == ring.batches.getFirst()) {
+                return frozen.join();
+            }
+            if (batch.node() == ring.batches.getFirst().node()) {
+                reminder.complete(batch);
+            }
+            frozen.completeOnTimeout(FakeRing.WRITTEN, 200, TimeUnit.MILLISECONDS);
+            return Reply.of(502, "");
+        };
+        try (Gramme gramme = connect()) {
+            gramme.bucket("b", String.class).put(KEY, "v");
+
+            assertThat(reminder.orTimeout(30, TimeUnit.SECONDS).join().field("idempotencyKey"))
+                    .isEqualTo(ring.batches.getFirst().field("idempotencyKey"));
+        }
+    }
+
+    @Test
     void a_write_is_hedged_through_a_load_balancer() {
         freezeFirstWrite(FakeRing.WRITTEN);
         try (Gramme gramme = connect(ring.client().discovery(false), "0")) {

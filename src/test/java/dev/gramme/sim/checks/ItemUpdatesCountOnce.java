@@ -53,7 +53,8 @@ public final class ItemUpdatesCountOnce {
                 boolean isThere = names.remove(update.name());
                 boolean isLost = !isThere && update.isDecided();
                 // An update is acknowledged with a single copy if its node can reach no other.
-                Excuse excuse = isLost ? cluster.history().excuseForLosing(1, 0, Long.MAX_VALUE) : null;
+                Excuse excuse =
+                        isLost ? cluster.history().excuseForLosing(1, update.invokedNanos(), Long.MAX_VALUE) : null;
                 if (cluster.history().tally().judges(getClass(), excuse)
                         && (isLost || (isThere && !update.mayHaveActed()))) {
                     findings.add(key + " contradicts " + update);
@@ -72,7 +73,8 @@ public final class ItemUpdatesCountOnce {
         Forgetting forgetting = history.ledger().forgetting();
         int most = expected;
         for (StrongOperation update : updates.get(key)) {
-            if (forgetting.excuseForChange(key, update.name(), 4, List.of(), Long.MAX_VALUE) instanceof Excuse excuse) {
+            if (forgetting.excuseForChange(key, update.name(), update.attempts(), List.of(), Long.MAX_VALUE)
+                    instanceof Excuse excuse) {
                 history.tally().excused(getClass(), excuse);
                 most += forgetting.timesApplied(key, update.name()) - 1;
             }

@@ -163,6 +163,12 @@ public final class DocumentClient {
 
     private void patch(Key key, DocumentChange.Kind kind, String element) {
         DocumentChange change = record(key, kind, element, new TreeSet<>(), CausalPast.NOTHING);
+        send(change, patchOf(change));
+    }
+
+    static Action patchOf(DocumentChange change) {
+        DocumentChange.Kind kind = change.kind();
+        String element = change.element();
         JsonArray added = new JsonArray().add(change.write().name());
         JsonObject json = new JsonObject()
                 .put("increment", new JsonObject().put("/count", change.amount()))
@@ -174,7 +180,7 @@ public final class DocumentClient {
         } else if (!element.isEmpty()) {
             added.add(element);
         }
-        send(change, Change.patch(Bytes.utf8(json.encode())).asPatch(Bytes.EMPTY));
+        return Change.patch(Bytes.utf8(json.encode())).asPatch(Bytes.EMPTY);
     }
 
     /** Writes back what the client has read, with or without an element. */

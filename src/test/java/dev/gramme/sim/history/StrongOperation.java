@@ -62,6 +62,7 @@ public final class StrongOperation {
     private final long invokedNanos;
     private long endedNanos = Long.MAX_VALUE;
     private Result result = Result.FAILED;
+    private int attempts;
     private int attemptsInProgress;
     private @Nullable Set<String> shown;
     private boolean showsOldValue;
@@ -98,6 +99,7 @@ public final class StrongOperation {
 
     /** An attempt begins. */
     public void sent() {
+        attempts++;
         attemptsInProgress++;
     }
 
@@ -158,7 +160,11 @@ public final class StrongOperation {
         return kind + condition.text;
     }
 
-    long invokedNanos() {
+    public int attempts() {
+        return attempts;
+    }
+
+    public long invokedNanos() {
         return invokedNanos;
     }
 

@@ -76,6 +76,7 @@ public final class SimNetwork {
     private final Timeline timeline;
     private final Trace trace;
     private final LateForwards lateForwards;
+    private final SilentCoordinators silentCoordinators = new SilentCoordinators();
     private final Randomness random;
     /** Draws late copies only, so that they do not shift the other random decisions. */
     private final Randomness lateCopyRandom;
@@ -108,6 +109,10 @@ public final class SimNetwork {
 
     public LateForwards lateForwards() {
         return lateForwards;
+    }
+
+    public SilentCoordinators silentCoordinators() {
+        return silentCoordinators;
     }
 
     public void attach(NodeId id, Host host) {
@@ -221,6 +226,7 @@ public final class SimNetwork {
                 Arrays.hashCode(bytes.array()) * 31L + from.hashCode() * 17L + to.hashCode(),
                 () -> from + " -> " + to + " " + message);
         if (random.chance(conditions.dropShare())
+                || silentCoordinators.loses(from, message)
                 || (message instanceof Message.KeyRequest request && losesRequests.test(to, request))
                 || (message instanceof Message.ReplicaPut && losesVersions.test(from, to))) {
             return;
@@ -276,6 +282,8 @@ public final class SimNetwork {
             } else if (notifiesOfSplit) {
                 undelivered(from, to, packet, message);
             }
+        } else if (silentCoordinators.refuses(to, message)) {
+            undelivered(from, to, packet, message);
         } else if (host(to).isUp() && host(to).address().equals(address)) {
             if (!packet.isReturned) {
                 packet.isDelivered = true;

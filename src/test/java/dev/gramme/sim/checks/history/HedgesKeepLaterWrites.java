@@ -1,7 +1,6 @@
 package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
@@ -18,6 +17,9 @@ import java.util.List;
  */
 public final class HedgesKeepLaterWrites implements Checker {
     public static final String CLIENT = "hedger";
+
+    /** The client can't make more writes before the deadline of a copy, whatever the key remembers. */
+    private static final int WRITES_WITHIN_DEADLINE = 32;
 
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
@@ -42,13 +44,25 @@ public final class HedgesKeepLaterWrites implements Checker {
                 if (later.stream()
                                         .filter(other -> other.beganNanos() < version.atNanos())
                                         .count()
-                                > ReplacedWrites.MAX_REPLACED
+                                > WRITES_WITHIN_DEADLINE
                         && isBeyondSkew(version, write, later.getFirst(), history)) {
                     found.add(version + " has acted again, after " + write.key() + " had forgotten it");
+                }
+                if (isSecondOfItsActor(version, history)) {
+                    found.add(version + " has acted again at a node that had made a version of it");
                 }
             }
         }
         return found;
+    }
+
+    /** An actor has lost nothing, so it either recognises a copy or knows that it may have forgotten the write. */
+    private static boolean isSecondOfItsActor(VersionLedger.KnownVersion copy, History history) {
+        return !Bucket.isLastWriteWins(copy.key())
+                && history.ledger().ofWrite(copy.write()).stream()
+                        .anyMatch(first -> first.number() < copy.number()
+                                && first.version().dot().actor()
+                                        == copy.version().dot().actor());
     }
 
     private static boolean isBeyondSkew(VersionLedger.KnownVersion copy, Write hedged, Write later, History history) {
