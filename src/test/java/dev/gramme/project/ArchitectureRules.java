@@ -80,7 +80,7 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("query", "paging", "index", "table"));
         rules.add(stateMachineUses("changes", "outbox"));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));
-        rules.add(stateMachineUses("strong", "coordinator", "replica"));
+        rules.add(stateMachineUses("strong", "coordinator", "replica", "compat"));
         rules.add(hasNoDependency("protocol.controlplane..", "protocol.dataplane.."));
         PLANES.forEach(plane -> rules.add(hasNoDependency("protocol.backup..", plane + "..")));
         rules.add(usesOnly("tools", List.of("model", "protocol", "api", "client", "tls", "runtime")));

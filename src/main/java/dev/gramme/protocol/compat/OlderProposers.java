@@ -1,5 +1,6 @@
 package dev.gramme.protocol.compat;
 
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.RetryWindow;
@@ -17,5 +18,16 @@ public final class OlderProposers {
         return view.understands(proposer, Formats.DATED_STRONG_WRITES)
                 ? Long.MAX_VALUE
                 : beganNanos + window.freshMillis() * 1_000_000L;
+    }
+
+    /**
+     * Returns the date of a forwarded strong write. An older sender dates it by its hybrid clock, which may run ahead,
+     * and before {@link Formats#CLOCKS} by a clock that nobody has checked.
+     */
+    public static long dateMillis(PutCommand command, NodeId sender, ClusterView view, long arrivalMillis) {
+        if (view.understands(sender, Formats.DATED_STRONG_WRITES)) {
+            return command.dateMillis();
+        }
+        return view.understands(sender, Formats.CLOCKS) ? Math.min(command.dateMillis(), arrivalMillis) : arrivalMillis;
     }
 }

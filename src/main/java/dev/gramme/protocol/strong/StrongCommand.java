@@ -7,6 +7,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.compat.OlderProposers;
 import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
@@ -85,8 +86,7 @@ final class StrongCommand extends Operation {
         this.context = context;
         this.proposer = proposer;
         this.arrivedNanos = event.nanos();
-        this.dateMillis = Math.min(
-                dated == null ? Long.MAX_VALUE : dated.dateMillis(), event.now().wallMillis());
+        this.dateMillis = dated == null ? event.now().wallMillis() : dateOf(dated, request.replyTarget(), event);
         this.patientUntilNanos = event.nanosIn(waitMillis());
         // The wait for a change stream ends while the write is still fresh.
         this.waitsForHistoryUntilNanos = Math.min(
@@ -99,6 +99,16 @@ final class StrongCommand extends Operation {
         if (request.replyTarget() instanceof ReplyTarget.Peer sender && sender.isOffer()) {
             reassureNanos = event.nanosIn((sender.offerEndMillis() - event.now().wallMillis()) / 2);
         }
+    }
+
+    private static long dateOf(PutCommand command, ReplyTarget from, EventContext event) {
+        return from instanceof ReplyTarget.Peer sender
+                ? OlderProposers.dateMillis(
+                        command,
+                        sender.node(),
+                        event.cluster().view(),
+                        event.now().wallMillis())
+                : command.dateMillis();
     }
 
     private long waitMillis() {

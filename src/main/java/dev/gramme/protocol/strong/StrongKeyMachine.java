@@ -158,7 +158,8 @@ public final class StrongKeyMachine {
     /**
      * Applies a command, unless it is a write that the key may have applied and forgotten.
      *
-     * @param dateMillis no copy of the command was carried out before this time
+     * @param dateMillis no copy of the command was carried out before this time. A date far in the future proves
+     *     nothing, and counts as old
      * @param proposed receives the command's answer, and has those of its earlier proposals
      */
     PutOutcome carryOut(KeyCommand command, long dateMillis, ProposedAnswers proposed) {
@@ -174,7 +175,7 @@ public final class StrongKeyMachine {
     }
 
     private PutOutcome apply(PutCommand command, long dateMillis, ProposedAnswers proposed) {
-        if (requests.mayHaveForgotten(wallMillis - dateMillis)
+        if (requests.mayHaveForgotten(Math.abs(wallMillis - dateMillis))
                 && !isSafeWhenLate(command)
                 && requests.find(command, proposed) == null) {
             return new PutOutcome.Indeterminate(

@@ -3,9 +3,11 @@ package dev.gramme.protocol.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Views;
@@ -14,7 +16,10 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
 import dev.gramme.model.version.RetryWindow;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -110,16 +115,7 @@ class LateStrongWritesTest {
     @ParameterizedTest
     @ValueSource(ints = {16, 17})
     void only_an_older_proposer_must_get_a_write_while_it_is_fresh(int format) {
-        SortedMap<NodeId, Integer> formats = new TreeMap<>();
-        cluster.owners(KEY).forEach(owner -> formats.put(owner, format));
-        cluster.setView(
-                entry,
-                Views.of(
-                        cluster.view().topology(),
-                        cluster.view().liveness(),
-                        new TreeSet<>(),
-                        formats,
-                        new TreeMap<>()));
+        setFormat(format);
         List<Message.CoordinatePut> sent = new ArrayList<>();
         cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut copy && sent.add(copy);
         cluster.send(entry, put("v").withTimeoutMillis(30_000));
@@ -129,5 +125,31 @@ class LateStrongWritesTest {
         cluster.deliver(proposer, entry, new Message.Declined(sent.getFirst().id(), false, false));
 
         assertThat(sent).hasSize(format == 16 ? whileFresh : whileFresh + 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {16, 17})
+    void only_an_older_member_may_date_a_write_far_ahead(int format) {
+        makeBusy();
+        setFormat(format);
+
+        assertThat(outcomeOf(aged(put("v"), -50_000)))
+                .isInstanceOf(format == 16 ? PutOutcome.Written.class : PutOutcome.Indeterminate.class);
+    }
+
+    @Test
+    void a_node_dates_no_write_before_the_first_check_of_its_clock() {
+        Now unchecked = new Now(1_000_000_000L, cluster.wallMillis(), cluster.wallMillis(), Now.Trust.UNKNOWN);
+
+        assertThat(cluster.planes.get(entry).handle(new DataEvent.Put(1, put("v")), unchecked))
+                .contains(new DataEffect.Answer(1, new PutOutcome.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED)));
+    }
+
+    private void setFormat(int format) {
+        SortedMap<NodeId, Integer> formats = new TreeMap<>();
+        cluster.ids.forEach(id -> formats.put(id, format));
+        ClusterView view = Views.of(
+                cluster.view().topology(), cluster.view().liveness(), new TreeSet<>(), formats, new TreeMap<>());
+        cluster.ids.forEach(id -> cluster.setView(id, view));
     }
 }

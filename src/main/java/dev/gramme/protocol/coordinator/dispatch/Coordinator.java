@@ -144,13 +144,13 @@ public final class Coordinator {
     /** Whether this node knows the time well enough for the write. */
     private static boolean canDate(PutCommand asked, PutCommand dated, EventContext event) {
         long expiresMillis = dated.action().expiresMillis();
+        ConflictPolicy policy = event.cluster().policy(dated.key());
         return switch (event.now().trust()) {
-            // If the clock is behind, such a write could be acknowledged and yet be lost.
-            case UNKNOWN -> expiresMillis == 0 && event.cluster().policy(dated.key()) != ConflictPolicy.LAST_WRITE_WINS;
+            // If the clock is behind, such a write could be acknowledged and yet be lost, or look too old.
+            case UNKNOWN ->
+                expiresMillis == 0 && policy != ConflictPolicy.LAST_WRITE_WINS && policy != ConflictPolicy.STRONG;
             // A lease would outlast its holder by the whole jump.
-            case JUMPED ->
-                expiresMillis == asked.action().expiresMillis()
-                        || event.cluster().policy(dated.key()) != ConflictPolicy.STRONG;
+            case JUMPED -> expiresMillis == asked.action().expiresMillis() || policy != ConflictPolicy.STRONG;
             case UNCONFIRMED, CONFIRMED -> true;
         };
     }
