@@ -43,6 +43,9 @@ final class FeatureScenarios {
                     .with(Workload.DOCUMENTS),
             of("documents beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
                     .with(Workload.DOCUMENTS),
+            of("documents and siblings with short memories", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.CRASH)
+                    .with(Feature.DOCUMENTS)
+                    .with(Feature.SHORT_MEMORIES),
             of("documents beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
                     .with(Workload.DOCUMENTS)
                     .withFaultSeconds(20),
