@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * before a client's next request.
  */
 public final class MissedNews {
-    /** What a node can miss. */
+    /** The messages that a node can miss. */
     public enum Kind {
         GOSSIP,
         /** The properties that come with the refusal of a request. */

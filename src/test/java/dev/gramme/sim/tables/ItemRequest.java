@@ -35,7 +35,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt of a request for an item. It finds its table by name at the asked node, as the DynamoDB front end does. */
+/** A request for an item, which finds its table by name at the asked node, as the DynamoDB front end does. */
 final class ItemRequest {
     final SimNode node;
     final NodeProcess process;
