@@ -129,11 +129,6 @@ public interface Tampering {
         return false;
     }
 
-    /** Returns the part of a pause that the monotonic clock of the node misses. */
-    default long unnoticedNanos(long pauseNanos) {
-        return 0;
-    }
-
     default Duration patienceWithStuckLoops(Duration patience) {
         return patience;
     }

@@ -55,11 +55,6 @@ public final class SimClock {
         correction = UnaryOperator.identity();
     }
 
-    /** Sets the monotonic clock back. */
-    public void miss(long nanos) {
-        monotonicOffsetNanos -= nanos;
-    }
-
     public void skew(long offsetMillis, double rate) {
         wallOffsetMillis = offsetMillis;
         wallRate = rate;

@@ -153,10 +153,7 @@ public final class FaultInjector {
     private void pauseForLong(SimNode proposer) {
         if (!healed) {
             long nanos = (cluster.scenario().faultSeconds() - 4) * Timeline.SECOND;
-            applyFor(nanos, proposer::pause, () -> {
-                proposer.clock().miss(cluster.tampering().unnoticedNanos(nanos));
-                proposer.resume();
-            });
+            applyFor(nanos, proposer::pause, proposer::resume);
         }
     }
 

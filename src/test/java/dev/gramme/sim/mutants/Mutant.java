@@ -307,10 +307,10 @@ enum Mutant {
             "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsBallots::new),
     FORGETS_STRONG_REQUESTS(
             "strong keys beside crashes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsRequests::new),
-    OVERLOOKS_LONG_PAUSES(
-            "strong keys during pauses longer than their memory",
+    TAKES_LATE_WRITES_FOR_FRESH(
+            "items that arrive later than their keys remember",
             StrongKeysAreLinearizable.class,
-            StrongMutants.OverlooksLongPauses::new),
+            StrongMutants.TakesLateWritesForFresh::new),
     DECIDES_ITEMS_AT_ANY_NODE(
             "items during crashes", StrongKeysAreLinearizable.class, StrongMutants.DecidesItemsAtAnyNode::new),
     DELETES_RENEWED_ITEMS("items expire", OnlyDueItemsVanish.class, () -> new UpkeepMutants.DeletesPlainly(true)),

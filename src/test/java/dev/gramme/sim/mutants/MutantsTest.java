@@ -61,7 +61,6 @@ class MutantsTest {
             Map.entry(Mutant.USES_NO_FALLBACKS, 9L),
             Map.entry(Mutant.CACHES_OVERTAKEN_READS, 3L),
             Map.entry(Mutant.GIVES_UP_ON_SUSPECTS, 4L),
-            Map.entry(Mutant.OVERLOOKS_LONG_PAUSES, 2L),
             Map.entry(Mutant.DROPS_NOTICES_AFTER_NEW_CHANGES, 24L),
             Map.entry(Mutant.DROPS_NOTICES_WHEN_SENT, 3L),
             Map.entry(Mutant.OVERLOOKS_LOST_PAGES, 7L),

@@ -13,7 +13,6 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
-import dev.gramme.sim.engine.Timeline;
 import java.util.function.UnaryOperator;
 
 /** Mutants that break the rules of strong buckets. The model in {@code strong.model} breaks those of rarer races. */
@@ -63,12 +62,8 @@ final class StrongMutants {
         }
     }
 
-    /** After a long pause, a node refuses new requests for a moment, but takes those that it holds for fresh. */
-    static final class OverlooksLongPauses implements Tampering {
-        @Override
-        public long unnoticedNanos(long pauseNanos) {
-            return pauseNanos - 2 * Timeline.SECOND;
-        }
+    /** A proposer counts the age of a forwarded write from its arrival. */
+    static final class TakesLateWritesForFresh implements Tampering {
 
         /** Drops the offer and the date, each of which would show the age of a put. */
         @Override
