@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes {@linkplain ResentChanges resent changes} act once, although a document has forgotten one of their copies. The
  * result is the one that {@link Document#merge} reaches with a complete log, so replicas that meet the copies early and
- * late agree on which one counts. What is forgotten can be inferred:
+ * late agree on which one counts. Two facts make up for the forgotten history:
  *
  * <ul>
  *   <li>If a document has seen a copy and lacks one of its parts, that part was removed.

@@ -100,8 +100,8 @@ final class LateParts {
 
     /**
      * Whether the part has taken the place of something that the source shows, so that the field would be lost without
-     * it. An {@link UninformedWrite} rewrites fields that the other copy has left alone, and two resent changes may have
-     * replaced each other in opposite orders.
+     * it. An {@link UninformedWrite} rewrites fields that the other copy has left alone, and two resent changes may
+     * have replaced each other in opposite orders.
      */
     private boolean standsInFor(Part part, Source source, Set<Leaf> staying) {
         if (part.leaf().isAppended()) {

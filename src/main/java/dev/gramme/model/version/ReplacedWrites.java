@@ -131,7 +131,7 @@ public final class ReplacedWrites {
         return older == null || isTooOld(older.time(), Math.max(older.time(), time(size - 1))) ? null : older;
     }
 
-    /** Returns the newest {@code limit} entries, and as many resent writes. Like the other limits, this keeps the join. */
+    /** Returns the newest {@code limit} entries, and as many resent writes. Replicas still converge. */
     ReplacedWrites newest(int limit) {
         ReplacedWrites kept = size <= limit ? this : filtered(index -> index >= size - limit);
         return kept.withResent(resent.newest(limit));

@@ -6,7 +6,7 @@ import dev.gramme.model.version.Version;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What one version of a document remembers, for the simulator's checkers. */
+/** The recent and forgotten changes of one version of a document, for the simulator's checkers. */
 public record DocumentLog(CausalContext context, CausalContext forgotten, List<ReplacedWrite> recent) {
     public static DocumentLog of(Version version) {
         Document document = DocumentState.documentOf(version);

@@ -151,7 +151,7 @@ public final class Forgetting {
         return copies.stream().map(copy -> context.covers(copy.dot)).distinct().count() > 1;
     }
 
-    /** Whether a concurrent version has not forgotten the copy, so that their network partition outlasted the window. */
+    /** Whether a concurrent version has not forgotten the copy, as after a long network partition. */
     private static boolean hasRival(Birth forgetting, Dot copy, KeyMemory memory) {
         return memory.births().stream()
                 .anyMatch(other -> !memory.logOf(other).forgotten().covers(copy)

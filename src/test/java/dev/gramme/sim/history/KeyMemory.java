@@ -23,8 +23,8 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
- * What the replicas of one key could still remember of its writes under the seed's limits, going by the states that
- * they have stored. {@link Forgetting} decides from that which write may have acted twice.
+ * Tracks which writes the replicas of one key had room for under the seed's limits, going by the states that they have
+ * stored. {@link Forgetting} decides from that which write may have acted twice.
  */
 final class KeyMemory {
     /**
