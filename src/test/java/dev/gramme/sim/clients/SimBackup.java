@@ -40,8 +40,8 @@ public final class SimBackup {
     /** Time after which every working node has sent its hints. */
     private static final long HINTS_FIRST_NANOS = Timeline.SECOND / 5;
     /**
-     * Margin for differences between clocks, much shorter than in production: when the simulator purges tombstones,
-     * clocks agree, and it does so after seconds instead of a day.
+     * Margin for differences between clocks, much shorter than in production: the simulator purges tombstones
+     * after seconds instead of a day.
      */
     private static final long MARGIN_SECONDS = 1;
 
@@ -76,6 +76,7 @@ public final class SimBackup {
     private final Randomness dice;
     private final BooleanSupplier healed;
     private final SortedMap<Integer, PartitionBackup> backups = new TreeMap<>();
+    private long beganNanos;
 
     /** @param healed whether the faults are over; then the restore stops */
     public SimBackup(SimCluster cluster, Randomness dice, BooleanSupplier healed) {
@@ -86,6 +87,7 @@ public final class SimBackup {
 
     /** Backs up one serving node or all of them. Answers that come after the start of {@link #restore} are left out. */
     public void backUp() {
+        beganNanos = cluster.timeline().nowNanos();
         List<NodeProcess> serving = cluster.serving();
         if (serving.isEmpty()) {
             return;
@@ -169,13 +171,22 @@ public final class SimBackup {
         new ReplyOrTimeout<RestoreOutcome>(cluster.timeline(), TIMEOUT_NANOS, outcome -> {
                     if (outcome == null || outcome.failure() != null) {
                         cluster.timeline().after(RETRY_NANOS, () -> restore(partition, records, fence, snapshotFence));
-                    } else if (outcome.outdated() && snapshotFence.isNewerThan(fence)) {
+                    } else if (outcome.outdated() && snapshotFence.isNewerThan(fence) && areTimesWithinMargin()) {
                         restore(partition, records, snapshotFence, PurgeFence.NONE);
                     } else if (outcome.isRestored() && isAfterPurge(partition, fence)) {
                         cluster.reached(RareCase.BACKUP_RESTORED_AFTER_PURGE);
                     }
                 })
                 .run(reply -> target.restore(partition, new RestoreOptions(fence, false, false), records, reply));
+    }
+
+    private boolean areTimesWithinMargin() {
+        return !cluster.history()
+                .times()
+                .mayReorder(
+                        MARGIN_SECONDS * Timeline.SECOND / 2,
+                        beganNanos,
+                        cluster.timeline().nowNanos());
     }
 
     /** Returns whether this is the snapshot fence and not the older one of the pages. */
