@@ -550,16 +550,31 @@ public final class NodeProcess {
         }
     }
 
+    private void recordTime(DataEvent event) {
+        if (event instanceof DataEvent.Put put) {
+            cluster.leases().dating(this, put.command());
+            recordArrival(put.command());
+        } else if (event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
+                && put.command() instanceof PutCommand command) {
+            recordArrival(command);
+        }
+        cluster.times().observe(this, event instanceof DataEvent.Put || event instanceof DataEvent.PutTogether);
+    }
+
+    private void recordArrival(PutCommand copy) {
+        cluster.history()
+                .shortenedWindows()
+                .recordArrival(
+                        copy, cluster.limits().retryWindow(), cluster.timeline().nowNanos());
+    }
+
     /** @param handled what the plane gets in place of {@code event}, if that was parked or a mutant has changed it */
     private List<DataEffect> handleOnDataPlane(int loop, DataEvent event, DataEvent handled) {
         if (event instanceof DataEvent.ViewChanged changed) {
             topologies[loop] = changed.view().topology();
         }
 
-        if (event instanceof DataEvent.Put put) {
-            cluster.leases().dating(this, put.command());
-        }
-        cluster.times().observe(this, event instanceof DataEvent.Put || event instanceof DataEvent.PutTogether);
+        recordTime(event);
         long actor = node.dots().actor();
         DataPlane plane = planes.get(loop);
         boolean mayWait = cluster.tampering().hidesHints() || plane.mayWaitForDisk(handled);

@@ -24,6 +24,7 @@ import dev.gramme.sim.history.StrongOperation;
 import dev.gramme.sim.history.StrongOperation.Condition;
 import dev.gramme.sim.history.StrongOperation.Kind;
 import dev.gramme.sim.history.StrongOperation.Result;
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,9 +88,8 @@ public final class ItemClient {
         Set<String> names = new TreeSet<>();
         if (item.get("tags") instanceof Value.SetOf tags) {
             tags.elements().forEach(tag -> names.add(tag.text()));
-            if (!ItemWrites.number(names.size()).equals(item.get("n"))) {
-                names.add("counted " + item.get("n"));
-            }
+            return StrongOperation.counted(
+                    names, item.get("n") instanceof Value.Decimal(BigDecimal count) ? count.intValue() : 0);
         }
         return names;
     }

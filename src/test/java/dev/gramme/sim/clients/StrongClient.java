@@ -363,11 +363,7 @@ public final class StrongClient {
         }
         Set<String> names = new TreeSet<>();
         json.getJsonArray("names").forEach(each -> names.add((String) each));
-        if (json.getInteger("count") != names.size()) {
-            names.add("counted " + json.getInteger("count"));
-        }
-
-        return names;
+        return StrongOperation.counted(names, json.getInteger("count"));
     }
 
     private void unanswered(

@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -184,11 +185,21 @@ class WrongClockTest {
         wrong.clock().jump(-1_000);
         restart();
 
-        send(cluster.nodes().getFirst(), LATEST, "first", FOR_A_DAY);
-        advance(300);
-        write(LATEST, "second", FOR_A_DAY);
+        // An owner would have seen the first write, and date the second one after it.
+        Key key = IntStream.range(0, KEYS)
+                .mapToObj(i -> Key.of(LATEST, "k" + i))
+                .filter(each -> !cluster.rings().settled().owns(wrong.id(), cluster.partitionOf(each)))
+                .findFirst()
+                .orElseThrow();
 
-        assertThat(read(LATEST)).containsOnly("[second]");
+        for (SimNode node : List.of(cluster.nodes().getFirst(), wrong)) {
+            Bytes name = Bytes.utf8("w" + ++writes);
+            Content content = Content.value(name, "text/plain").withIdempotencyKey(name);
+            node.process().put(new PutCommand(key, CausalContext.EMPTY, 0, content, FOR_A_DAY), outcome -> {});
+            advance(300);
+        }
+
+        assertThat(read(LATEST)).containsOnly("[]", "[w2]");
     }
 
     @Test
@@ -211,12 +222,12 @@ class WrongClockTest {
                         new Transaction(name, name, List.of(new Transaction.Operation(lease, true)), 1_000, 1_000),
                         Catalogue.of(wrong.buckets()),
                         transaction::add);
-        List<PutOutcome> leases = send(wrong, Bucket.STRONG, "tea", FOR_A_DAY);
+        List<PutOutcome> leases = send(Bucket.STRONG, "tea", FOR_A_DAY);
         List<List<PutOutcome>> others = List.of(
-                send(wrong, Bucket.STRONG, "tea", RequestOptions.DEFAULT),
-                send(wrong, PLAIN, "tea", FOR_A_DAY),
-                send(wrong, LATEST, "tea", FOR_A_DAY),
-                send(wrong, Bucket.DOCUMENTS, "tea", FOR_A_DAY));
+                send(Bucket.STRONG, "tea", RequestOptions.DEFAULT),
+                send(PLAIN, "tea", FOR_A_DAY),
+                send(LATEST, "tea", FOR_A_DAY),
+                send(Bucket.DOCUMENTS, "tea", FOR_A_DAY));
         advance(1_000);
 
         assertThat(transaction).containsExactly(new Transaction.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, false));
@@ -275,12 +286,12 @@ class WrongClockTest {
     }
 
     private List<PutOutcome> write(String bucket, String item, RequestOptions options) {
-        List<PutOutcome> outcomes = send(wrong, bucket, item, options);
+        List<PutOutcome> outcomes = send(bucket, item, options);
         advance(1_000);
         return outcomes;
     }
 
-    private List<PutOutcome> send(SimNode node, String bucket, String item, RequestOptions options) {
+    private List<PutOutcome> send(String bucket, String item, RequestOptions options) {
         List<PutOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < KEYS; i++) {
             Bytes name = Bytes.utf8("w" + ++writes);
@@ -290,7 +301,7 @@ class WrongClockTest {
                     : new Action.Put(
                             Content.value(Bytes.utf8(item), "text/plain").withIdempotencyKey(name));
             PutCommand put = new PutCommand(Key.of(bucket, "k" + i), CausalContext.EMPTY, 0, action, options);
-            node.process().put(bucket.equals(Bucket.STRONG) ? put.withMode(Preconditions.NONE) : put, outcomes::add);
+            wrong.process().put(bucket.equals(Bucket.STRONG) ? put.withMode(Preconditions.NONE) : put, outcomes::add);
         }
         return outcomes;
     }

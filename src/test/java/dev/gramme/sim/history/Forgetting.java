@@ -35,11 +35,13 @@ public final class Forgetting {
     }
 
     private final VersionLedger ledger;
+    private final ShortenedWindows windows;
     /** Empty in the torture, which can't see what nodes store. */
     private final Map<Key, KeyMemory> memories = new HashMap<>();
 
-    Forgetting(VersionLedger ledger) {
+    Forgetting(VersionLedger ledger, ShortenedWindows windows) {
         this.ledger = ledger;
+        this.windows = windows;
     }
 
     public void recordStored(
@@ -64,6 +66,9 @@ public final class Forgetting {
         List<Copy> copies = memory.versionsOf(left.version().content().idempotencyKey()).stream()
                 .map(birth -> new Copy(birth.version().dot(), birth.version().time(), birth))
                 .toList();
+        if (copies.size() > 1 && windows.excuse(left.key(), write.name()) instanceof Excuse byClocks) {
+            return byClocks;
+        }
         if (copies.size() < 2 || memory.forgottenTimeFor(left.version().dot()) < earliestTime(copies)) {
             return null;
         }
@@ -79,7 +84,10 @@ public final class Forgetting {
         if (memory == null) {
             return estimate(retry);
         }
-        return memory.birthOf(retry.version().dot()).forgottenTime() < first.time() ? null : Excuse.RETRY_WINDOW_OVER;
+        return memory.birthOf(retry.version().dot()).forgottenTime() < first.time()
+                ? windows.excuse(
+                        retry.key(), retry.version().content().idempotencyKey().text())
+                : Excuse.RETRY_WINDOW_OVER;
     }
 
     /** Returns whether a replica may have had no room for this version's write by now. */
@@ -102,6 +110,9 @@ public final class Forgetting {
         List<Copy> copies = copiesOf(key, name);
         if (copies.size() < 2) {
             return null;
+        }
+        if (windows.excuse(key, name) instanceof Excuse byClocks) {
+            return byClocks;
         }
         KeyMemory memory = Objects.requireNonNull(memories.get(key));
         boolean isReadApart = contexts.stream().anyMatch(read -> hasOnlySome(read, copies));

@@ -45,8 +45,9 @@ public final class History {
     private final long maxUnforcedNanos;
     private final Tally tally = new Tally();
     private final NodeTimes times = new NodeTimes();
-    private final VersionLedger ledger = new VersionLedger();
     private final PurgedStates purgedStates = new PurgedStates();
+    private final ShortenedWindows shortenedWindows = new ShortenedWindows(times, purgedStates);
+    private final VersionLedger ledger = new VersionLedger(shortenedWindows);
     private final List<Write> writes = new ArrayList<>();
     private final List<Read> reads = new ArrayList<>();
     private final Documents documents = new Documents();
@@ -251,6 +252,10 @@ public final class History {
     /** Returns the reads in the order in which they ended. */
     public List<Read> reads() {
         return reads;
+    }
+
+    public ShortenedWindows shortenedWindows() {
+        return shortenedWindows;
     }
 
     public NodeTimes times() {

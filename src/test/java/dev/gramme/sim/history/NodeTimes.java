@@ -8,7 +8,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -153,19 +152,5 @@ public final class NodeTimes {
                 .flatMap(each -> Stream.ofNullable(each.excuse))
                 .findFirst()
                 .orElse(null);
-    }
-
-    /** Returns when wrong clocks in the majority had first moved the nodes' time by more than {@code millis}. */
-    public OptionalLong misledNanos(long millis) {
-        LongSummaryStatistics ahead = new LongSummaryStatistics();
-        for (Period period : periods) {
-            if (period.sample.isConfirmed()) {
-                ahead.accept(period.sample.aheadMillis);
-                if (period.sample.excuse == Excuse.MOST_CLOCKS_WRONG && ahead.getMax() - ahead.getMin() > millis) {
-                    return OptionalLong.of(period.fromNanos);
-                }
-            }
-        }
-        return OptionalLong.empty();
     }
 }

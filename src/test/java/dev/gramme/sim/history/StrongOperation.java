@@ -1,9 +1,11 @@
 package dev.gramme.sim.history;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -135,6 +137,36 @@ public final class StrongOperation {
         return Optional.of(known);
     }
 
+    /** Returns this write with only its first result, and a second copy that may act at any later time. */
+    public List<StrongOperation> actingTwice() {
+        StrongOperation first = new StrongOperation(name, kind, condition, invokedNanos);
+        StrongOperation second = new StrongOperation(name, kind, condition, invokedNanos);
+        first.sent();
+        second.sent();
+        if (isDecided()) {
+            first.answered(result, null, endedNanos);
+        }
+        return List.of(first, second);
+    }
+
+    /** Whether it was refused for expecting a value of that write, which has another tag each time that it acts. */
+    public boolean isRefusedOver(StrongOperation write) {
+        return result == Result.REFUSED
+                && Pattern.compile(write.name + "\\b").matcher(condition.text).find();
+    }
+
+    /** Returns the names of a value that counts its writes, with a strange name for each write that is counted twice. */
+    public static Set<String> counted(Set<String> names, int count) {
+        Set<String> all = new TreeSet<>(names);
+        if (count < names.size()) {
+            all.add("counted " + count);
+        }
+        for (int repeat = 1; all.size() < count; repeat++) {
+            all.add("repeat " + repeat);
+        }
+        return all;
+    }
+
     public boolean isDecided() {
         return result.compareTo(Result.DONE) >= 0;
     }
@@ -184,7 +216,9 @@ public final class StrongOperation {
                     case READ -> before;
                     case PUT, PUT_BRIEF -> Set.of(name);
                     case PATCH ->
-                        Stream.concat(before.stream(), Stream.of(name)).collect(Collectors.toSet());
+                        counted(
+                                Stream.concat(before.stream(), Stream.of(name)).collect(Collectors.toSet()),
+                                before.size() + 1);
                     case DELETE -> Set.<String>of();
                 };
         return shown == null || shown.equals(showsOldValue ? before : after) ? after : null;

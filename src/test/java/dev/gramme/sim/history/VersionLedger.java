@@ -59,7 +59,11 @@ public final class VersionLedger {
     private final BitSet lost = new BitSet();
 
     private final List<String> duplicateDots = new ArrayList<>();
-    private final Forgetting forgetting = new Forgetting(this);
+    private final Forgetting forgetting;
+
+    VersionLedger(ShortenedWindows windows) {
+        this.forgetting = new Forgetting(this, windows);
+    }
 
     public Forgetting forgetting() {
         return forgetting;
