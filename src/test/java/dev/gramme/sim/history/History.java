@@ -328,11 +328,16 @@ public final class History {
             if (other.atNanos() <= untilNanos
                     && other.key().equals(write.key())
                     && other.write() != write.number()
-                    && write.mayHaveExpired(other.atNanos(), other.aheadMillis(), times)) {
+                    && write.mayHaveExpired(other.atNanos(), expiringAheadMillis(write, other), times)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** A stub stays expired even if the time goes back, so the latest time that any node has reached counts too. */
+    private long expiringAheadMillis(Write write, VersionLedger.KnownVersion next) {
+        return Math.max(next.aheadMillis(), times.reachedAheadMillis(write.beganNanos(), next.atNanos()));
     }
 
     /** Returns the causal past of a client that reads this state. */
