@@ -106,7 +106,7 @@ public final class NodeTimes {
                 .reduce(attempt.aheadMillis(), Math::max);
     }
 
-    /** Returns how far the latest time that any node has had confirmed since {@code fromNanos} is ahead at {@code atNanos}. */
+    /** Returns the lead, at {@code atNanos}, of the latest time that was confirmed since {@code fromNanos}. */
     public long reachedAheadMillis(long fromNanos, long atNanos) {
         return leadMillis(each -> each.sample.isConfirmed() && each.untilNanos >= fromNanos, atNanos, atNanos);
     }

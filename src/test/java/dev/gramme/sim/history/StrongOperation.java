@@ -155,7 +155,7 @@ public final class StrongOperation {
                 && Pattern.compile(write.name + "\\b").matcher(condition.text).find();
     }
 
-    /** Returns the names of a value that counts its writes, with a strange name for each write that is counted twice. */
+    /** Returns the names of a value that counts its writes, plus one for each write that it counts twice. */
     public static Set<String> counted(Set<String> names, int count) {
         Set<String> all = new TreeSet<>(names);
         if (count < names.size()) {
