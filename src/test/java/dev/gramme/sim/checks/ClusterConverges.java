@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.sim.NodeProcess;
@@ -104,13 +105,20 @@ public final class ClusterConverges {
                 SortedMap<Key, VersionSet> states = states(owner, partition);
                 if (!states.equals(expected) && !compared(states).equals(compared(expected))) {
                     remaining.add(owner + " and " + first + " still had different states of partition " + partition
-                            + ": " + states + " and " + expected);
+                            + ": " + onlyIn(states, expected) + " and " + onlyIn(expected, states));
                 } else if (trees(owner).root(partition) != root) {
                     remaining.add(
                             owner + " and " + first + " had different trees over the same partition " + partition);
                 }
             }
         }
+    }
+
+    private static SortedMap<Key, VersionSet> onlyIn(
+            SortedMap<Key, VersionSet> some, SortedMap<Key, VersionSet> others) {
+        SortedMap<Key, VersionSet> only = new TreeMap<>(some);
+        others.forEach(only::remove);
+        return only;
     }
 
     private void checkComplete(Ring settled, List<String> remaining) {
@@ -129,11 +137,12 @@ public final class ClusterConverges {
 
     /**
      * Returns what trees and digests compare. They leave out the digests of replaced values, because a version that was
-     * altered in memory may have a wrong one.
+     * altered in memory may have a wrong one, and they take a stub for its value.
      */
     private static SortedMap<Key, VersionSet> compared(SortedMap<Key, VersionSet> states) {
         SortedMap<Key, VersionSet> compared = new TreeMap<>();
-        states.forEach((key, state) -> compared.put(key, state.withoutValueDigests()));
+        states.forEach((key, state) ->
+                compared.put(key, Stub.inPlaceOfExpired(state, Long.MAX_VALUE).withoutValueDigests()));
         return compared;
     }
 

@@ -47,7 +47,7 @@ public final class SingleNodeWriter {
 
     /** Sends some writes at once, before the node that has just started can hear from anybody. */
     public void burst(int count) {
-        for (int i = 0; i < count; i++) {
+        for (int i = 0; i < count && node.isUp(); i++) {
             write(Objects.requireNonNull(node.process()));
         }
     }

@@ -19,7 +19,7 @@ public enum Fault {
     REORDER,
     /** Some delivered messages arrive again many seconds later. */
     LATE_COPIES,
-    /** Every message takes as long as between continents, also after healing. */
+    /** Every message takes as long as between continents, in most runs also after healing. */
     HIGH_LATENCY("FAR_APART"),
     /** The network splits into two halves. */
     SPLIT("HALVES"),

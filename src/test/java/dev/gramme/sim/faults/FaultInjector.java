@@ -1,6 +1,7 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -432,7 +433,14 @@ public final class FaultInjector {
         files.heal();
         cluster.trace().note(timeline.nowNanos(), "*** healed");
         cluster.disturbed();
-        cluster.network().conditions(cluster.network().conditions().healed());
+        // Several changes of N, or transfers in tiny pages, would take many minutes at a high latency.
+        boolean hasManyRoundTrips =
+                cluster.scenario().changesReplicas() || cluster.scenario().has(Feature.SMALL_PAGES);
+        cluster.network()
+                .conditions(
+                        hasManyRoundTrips
+                                ? NetworkConditions.GOOD
+                                : cluster.network().conditions().healed());
         List.copyOf(cluster.network().splits()).forEach(cluster.network()::reconnect);
         for (SimNode node : cluster.nodes()) {
             node.resume();

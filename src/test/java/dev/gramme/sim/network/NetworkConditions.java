@@ -27,7 +27,7 @@ public record NetworkConditions(
     /** One way; a round trip takes at most 300 ms. */
     static final long MAX_HIGH_LATENCY_NANOS = 150 * Timeline.MILLI;
 
-    static final NetworkConditions GOOD = new NetworkConditions(0, 0, 0, 0, false, 1, 0, false);
+    public static final NetworkConditions GOOD = new NetworkConditions(0, 0, 0, 0, false, 1, 0, false);
 
     /** Returns the conditions without their faults. High latency is no fault and stays. */
     public NetworkConditions healed() {
