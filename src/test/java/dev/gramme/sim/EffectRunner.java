@@ -221,7 +221,9 @@ final class EffectRunner {
     private void persist(int loop, DataEffect.Persist persist) {
         cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
         if (persist.mutations().stream().anyMatch(Mutation.QuarantinePartition.class::isInstance)) {
-            cluster.history().recordQuarantine(node.id(), cluster.timeline().nowNanos());
+            cluster.history()
+                    .losses()
+                    .recordQuarantine(node.id(), cluster.timeline().nowNanos());
         }
         boolean accepted = node.disk()
                 .append(

@@ -61,7 +61,9 @@ public final class OnlyStrayWritesAreSaved {
     }
 
     private @Nullable Excuse excuseForLoss(Acknowledged write, int copies) {
-        return cluster.history().excuseForMissing(copies, write.beganNanos, write.answeredNanos, Long.MAX_VALUE);
+        return cluster.history()
+                .losses()
+                .excuseForMissing(copies, write.beganNanos, write.answeredNanos, Long.MAX_VALUE);
     }
 
     private boolean isBroken(boolean holds, @Nullable Excuse excuse) {

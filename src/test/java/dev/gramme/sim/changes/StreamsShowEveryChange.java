@@ -24,7 +24,7 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
-import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Losses;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -150,6 +150,7 @@ public final class StreamsShowEveryChange {
                                 .judges(
                                         getClass(),
                                         cluster.history()
+                                                .losses()
                                                 .excuseForMissing(
                                                         copiesOf(write), write.sentNanos, write.nanos, Long.MAX_VALUE))
                         && !value.replicaState()
@@ -178,7 +179,7 @@ public final class StreamsShowEveryChange {
     private boolean judges() {
         return cluster.history()
                 .tally()
-                .judges(getClass(), cluster.history().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
+                .judges(getClass(), cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
     }
 
     private int copiesOf(Acknowledged write) {
@@ -186,13 +187,15 @@ public final class StreamsShowEveryChange {
     }
 
     private boolean mustSurvive(Acknowledged write) {
-        return cluster.history().excuseForMissing(copiesOf(write), write.sentNanos, write.nanos, Long.MAX_VALUE)
+        return cluster.history()
+                        .losses()
+                        .excuseForMissing(copiesOf(write), write.sentNanos, write.nanos, Long.MAX_VALUE)
                 == null;
     }
 
     private int lostDisksSince(long nanos) {
-        return Stream.of(History.Loss.SILENT, History.Loss.WIPED_DISK, History.Loss.REMOVED)
-                .mapToInt(loss -> cluster.history().nodesWith(loss, nanos, Long.MAX_VALUE))
+        return Stream.of(Losses.Kind.SILENT, Losses.Kind.WIPED_DISK, Losses.Kind.REMOVED)
+                .mapToInt(loss -> cluster.history().losses().nodesWith(loss, nanos, Long.MAX_VALUE))
                 .sum();
     }
 

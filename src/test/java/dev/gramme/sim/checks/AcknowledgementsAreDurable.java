@@ -47,7 +47,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
 
     /** A copy that was made since then may have been lost again before the answer. */
     private boolean judgesSince(long nanos) {
-        return judges(cluster.history().excuseForLosing(1, nanos, nowNanos()));
+        return judges(cluster.history().losses().excuseForLosing(1, nanos, nowNanos()));
     }
 
     public void requested(NodeId from, NodeId to, Message.ReplicaPut put) {

@@ -72,11 +72,11 @@ public final class CatalogueKeepsChanges {
         }
         for (Setting setting : settings) {
             // A property is acknowledged by the one node that was asked.
-            Excuse excuse = history.excuseForMissing(1, setting.atNanos(), setting.atNanos(), Long.MAX_VALUE);
+            Excuse excuse = history.losses().excuseForMissing(1, setting.atNanos(), setting.atNanos(), Long.MAX_VALUE);
             judge(violation(setting, all), excuse, history).ifPresent(findings::add);
         }
         for (TableAgreement.Agreed change : tableChanges) {
-            judge(violation(change, all), history.mayHaveLostVotes() ? Excuse.COPIES_LOST : null, history)
+            judge(violation(change, all), history.losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null, history)
                     .ifPresent(findings::add);
         }
         return findings;

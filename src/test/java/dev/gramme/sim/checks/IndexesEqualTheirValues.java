@@ -64,15 +64,14 @@ public final class IndexesEqualTheirValues {
             return List.of();
         }
         if (!remainingAfter(BEFORE_REPAIR_NANOS).isEmpty() && mayHaveLostUpdates()) {
-
             cluster.serving().forEach(process -> process.postToDataPlanes(new DataEvent.RepairNow(null)));
         }
         return remainingAfter(LIMIT_NANOS);
     }
 
     private boolean mayHaveLostUpdates() {
-        return cluster.history().anyDiskLost()
-                || cluster.history().maxUnforcedNanos() > 0
+        return cluster.history().losses().anyDiskLost()
+                || cluster.history().losses().maxUnforcedNanos() > 0
                 || cluster.rings().settled().version() > 1
                 // A node also gives away what it has received for a change of the ring that was cancelled.
                 || cluster.metricEvents().containsKey(MetricEvent.PARTITION_DROPPED);

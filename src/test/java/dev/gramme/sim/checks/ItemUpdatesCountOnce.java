@@ -53,8 +53,9 @@ public final class ItemUpdatesCountOnce {
                 boolean isThere = names.remove(update.name());
                 boolean isLost = !isThere && update.isDecided();
                 // An update is acknowledged with a single copy if its node can reach no other.
-                Excuse excuse =
-                        isLost ? cluster.history().excuseForLosing(1, update.invokedNanos(), Long.MAX_VALUE) : null;
+                Excuse excuse = isLost
+                        ? cluster.history().losses().excuseForLosing(1, update.invokedNanos(), Long.MAX_VALUE)
+                        : null;
                 if (cluster.history().tally().judges(getClass(), excuse)
                         && (isLost || (isThere && !update.mayHaveActed()))) {
                     findings.add(key + " contradicts " + update);

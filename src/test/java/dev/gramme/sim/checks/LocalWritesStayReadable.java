@@ -86,7 +86,9 @@ public final class LocalWritesStayReadable extends LiveChecker {
         List<NodeId> without = near.stream()
                 .filter(owner -> answersWithout(cluster.node(owner), partition, write))
                 .toList();
-        if (judges(cluster.history().excuseForMissing(write.w, write.askedNanos, write.answeredNanos, nowNanos()))
+        if (judges(cluster.history()
+                        .losses()
+                        .excuseForMissing(write.w, write.askedNanos, write.answeredNanos, nowNanos()))
                 && 2 * without.size() > near.size()) {
             addFinding(write.dot + " of " + write.key + " was acknowledged by " + write.asked
                     + ", but of its site's owners " + near + " in ring " + ring.version() + ", " + without

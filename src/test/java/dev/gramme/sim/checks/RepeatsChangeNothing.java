@@ -65,7 +65,7 @@ public final class RepeatsChangeNothing {
                         .allMatch(value -> value.content().expiresMillis() != 0);
         boolean isLost = write.attempts().stream()
                 .filter(Write.Attempt::acknowledged)
-                .allMatch(a -> history.excuseForLosing(a.w(), a.invokedNanos(), a.answeredNanos()) != null);
+                .allMatch(a -> history.losses().excuseForLosing(a.w(), a.invokedNanos(), a.answeredNanos()) != null);
         if (isPurged || mayBePurgedNow || isLost) {
             return Excuse.RETRY_FORGOTTEN;
         }

@@ -99,7 +99,7 @@ public final class RingChangesFollowRules extends LiveChecker {
     public void received(NodeId self, ControlEvent.PartitionReceived report) {
         Transfer transfer = new Transfer(self, report.proposal(), report.partition());
         Long begun = begunNanos.get(transfer);
-        if (begun == null || !judges(cluster.history().excuseForLosing(1, begun, nowNanos()))) {
+        if (begun == null || !judges(cluster.history().losses().excuseForLosing(1, begun, nowNanos()))) {
             return;
         }
         checkPromises(transfer);

@@ -9,7 +9,7 @@ import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Excuse;
-import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Losses;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -36,7 +36,8 @@ public final class VotesAreDurable extends LiveChecker {
         } else if (message instanceof Vote vote && vote.isGranted()) {
             Request request = requests.get(new RequestId(to, vote.id()));
             Key key = request.key();
-            boolean mayBeSetAside = cluster.history().nodesWith(History.Loss.SILENT, request.nanos(), nowNanos()) > 0;
+            boolean mayBeSetAside =
+                    cluster.history().losses().nodesWith(Losses.Kind.SILENT, request.nanos(), nowNanos()) > 0;
             VersionSet durable = cluster.node(from).disk().durable().state(key);
             // A node that gives the partition away may have dropped it in the same force.
             boolean isOwner = cluster.rings().settled().owns(from, cluster.partitionOf(key));

@@ -132,6 +132,7 @@ public final class WritesStayReadable extends LiveChecker {
             AcknowledgedWrite write, int partition, NodeId reader, Ring ring, @Nullable NodeId without, String when) {
         if (!write.strict
                 || !judges(cluster.history()
+                        .losses()
                         .excuseForMissing(write.w, write.askedNanos, write.answeredNanos, nowNanos()))) {
             return;
         }
@@ -187,6 +188,6 @@ public final class WritesStayReadable extends LiveChecker {
     }
 
     private boolean mustSurvive(AcknowledgedWrite write) {
-        return judges(cluster.history().excuseForLosing(write.w, write.askedNanos, write.answeredNanos));
+        return judges(cluster.history().losses().excuseForLosing(write.w, write.askedNanos, write.answeredNanos));
     }
 }

@@ -146,7 +146,7 @@ public final class FaultInjector {
 
         ringChanges.growTo(GROWN_NODES, dice);
         ringChanges.whenChanging(() -> timeline.after(dice.exponential(100 * Timeline.MILLI), () -> {
-            cluster.history().recordLostVotes(timeline.nowNanos());
+            cluster.history().losses().recordLostVotes(timeline.nowNanos());
             applyFor(dice.exponential(Timeline.SECOND), founder::wipeDisk, founder::start);
         }));
     }
@@ -339,7 +339,7 @@ public final class FaultInjector {
 
     /** Runs the action unless a disk has lost data before, or is the only copy. */
     private void ifFirstLoss(Runnable action) {
-        if (!cluster.history().anyDiskLost() && cluster.quorums().mayLoseDisk()) {
+        if (!cluster.history().losses().anyDiskLost() && cluster.quorums().mayLoseDisk()) {
             action.run();
         }
     }

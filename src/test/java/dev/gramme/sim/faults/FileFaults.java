@@ -12,7 +12,7 @@ import dev.gramme.sim.disk.SimDisk;
 import dev.gramme.sim.disk.SimReadErrors;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Losses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -40,7 +40,7 @@ final class FileFaults {
 
     void failReads(List<SimNode> nodes, long nanos) {
         long nowNanos = cluster.timeline().nowNanos();
-        cluster.history().recordReadErrors(nowNanos, nowNanos + nanos);
+        cluster.history().losses().recordReadErrors(nowNanos, nowNanos + nanos);
         for (SimNode node : nodes) {
             failVolume(node, true);
             after(nanos, () -> failVolume(node, false));
@@ -58,7 +58,7 @@ final class FileFaults {
         if (!beginLoss(node)) {
             return;
         }
-        cluster.history().recordReadErrors(cluster.timeline().nowNanos(), Long.MAX_VALUE);
+        cluster.history().losses().recordReadErrors(cluster.timeline().nowNanos(), Long.MAX_VALUE);
         int turn = dice.below(Others.values().length);
         Ring ring = cluster.rings().settled();
         int[] owned = IntStream.range(0, ring.partitions())
@@ -150,7 +150,7 @@ final class FileFaults {
 
     /** Returns whether the node may lose data, and if so, keeps other faults from destroying a second copy. */
     private boolean beginLoss(SimNode node) {
-        if (cluster.history().anyDiskLost()
+        if (cluster.history().losses().anyDiskLost()
                 || !cluster.quorums().mayLoseDisk()
                 || cluster.nodes().stream()
                         .anyMatch(any -> any.disk().corruptStates().isAny())) {
@@ -158,7 +158,8 @@ final class FileFaults {
         }
         cluster.disturbed();
         cluster.history()
-                .recordLoss(node.id(), History.Loss.SILENT, cluster.timeline().nowNanos());
+                .losses()
+                .record(node.id(), Losses.Kind.SILENT, cluster.timeline().nowNanos());
         return true;
     }
 

@@ -9,7 +9,7 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Losses;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -52,7 +52,7 @@ final class LostSite {
     }
 
     private void destroy(NodeId member) {
-        cluster.history().recordLoss(member, History.Loss.SILENT, timeline.nowNanos());
+        cluster.history().losses().record(member, Losses.Kind.SILENT, timeline.nowNanos());
         cluster.pool().destroy(cluster.node(member));
     }
 

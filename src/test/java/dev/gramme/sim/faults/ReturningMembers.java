@@ -8,7 +8,7 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.network.NetworkSplit;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,7 @@ final class ReturningMembers {
         cluster.disturbed();
         boolean inOrder = dice.chance(0.5);
         for (NodeId member : split.side()) {
-            cluster.history().recordLoss(member, History.Loss.REMOVED, timeline.nowNanos());
+            cluster.history().losses().record(member, Losses.Kind.REMOVED, timeline.nowNanos());
             if (inOrder) {
                 cluster.node(member).stopCleanly();
             } else {

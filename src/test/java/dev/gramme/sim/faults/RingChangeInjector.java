@@ -11,7 +11,7 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.network.NetworkSplit;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,7 +192,7 @@ public final class RingChangeInjector {
     void destroyMember(Randomness dice, boolean isToBeReplaced) {
         Ring ring = cluster.rings().settled();
         if (healed.getAsBoolean()
-                || cluster.history().anyDiskLost()
+                || cluster.history().losses().anyDiskLost()
                 || !cluster.quorums().mayLoseDisk()) {
             return;
         }
@@ -201,7 +201,7 @@ public final class RingChangeInjector {
             return;
         }
         cluster.disturbed();
-        cluster.history().recordLoss(member.id(), History.Loss.SILENT, timeline.nowNanos());
+        cluster.history().losses().record(member.id(), Losses.Kind.SILENT, timeline.nowNanos());
         cluster.pool().destroy(member);
         removeDestroyed(
                 member,

@@ -80,25 +80,27 @@ public final class BulkDeletion {
 
     /** Returns whether the record of the cancellation was not yet forced at a crash, or several disks have lost it. */
     public boolean mayHaveLostItsCancellation(History history) {
-        if (history.nodesWith(History.Loss.SILENT, cancelledNanos, Long.MAX_VALUE) > 1) {
+        if (history.losses().nodesWith(Losses.Kind.SILENT, cancelledNanos, Long.MAX_VALUE) > 1) {
             return true;
         }
         return isCancelled()
-                && history.maxUnforcedNanos() > 0
-                && history.nodesWith(
-                                History.Loss.UNFORCED_WRITES,
-                                cancelledNanos,
-                                cancelledNanos + history.maxUnforcedNanos())
+                && history.losses().maxUnforcedNanos() > 0
+                && history.losses()
+                                .nodesWith(
+                                        Losses.Kind.UNFORCED_WRITES,
+                                        cancelledNanos,
+                                        cancelledNanos + history.losses().maxUnforcedNanos())
                         > 0;
     }
 
     /** Returns whether the record of the delete was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayBeLost(History history) {
-        if (history.nodesWith(History.Loss.SILENT, invokedNanos, Long.MAX_VALUE) > 1) {
+        if (history.losses().nodesWith(Losses.Kind.SILENT, invokedNanos, Long.MAX_VALUE) > 1) {
             return true;
         }
-        long window = history.maxUnforcedNanos();
-        return window > 0 && history.nodesWith(History.Loss.UNFORCED_WRITES, invokedNanos, begunNanos + window) > 0;
+        long window = history.losses().maxUnforcedNanos();
+        return window > 0
+                && history.losses().nodesWith(Losses.Kind.UNFORCED_WRITES, invokedNanos, begunNanos + window) > 0;
     }
 
     public boolean isCancelledAtEnd() {

@@ -6,8 +6,6 @@ public enum Excuse {
     COPIES_LOST,
     /** With {@code --durability interval}, a power failure lost the write before its fsync. */
     NOT_YET_SYNCED,
-    /** A write that was not acknowledged may take effect, and a read does not settle that. */
-    UNKNOWN_OUTCOME,
     /** The first attempt was forgotten with its disks or its purged tombstone. */
     RETRY_FORGOTTEN,
     /** A retry came after the window, or the write was delayed that long before it was dated. */
@@ -28,8 +26,6 @@ public enum Excuse {
     UNDECIDED_DELETE,
     /** A result that the key no longer holds is lost if its proposer crashes or times out. */
     RESULT_LOST_WITH_PROPOSER,
-    /** A background delete misses hinted writes. */
-    ONLY_HINTED,
     /** A write replaces the values that its coordinator considers expired. */
     REPLACED_AS_EXPIRED,
     /** Cut-off members take stray writes, and serve a deleted table if they form a quorum. */

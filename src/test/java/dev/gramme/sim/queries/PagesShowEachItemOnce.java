@@ -135,7 +135,8 @@ public final class PagesShowEachItemOnce {
                     .filter(item -> Search.numberIn(item, "nr") == number)
                     .toList();
             if (!shown.isEmpty()) {
-                if (judges(isLinearizable && cluster.history().mayHaveLostVotes() ? Excuse.COPIES_LOST : null)) {
+                if (judges(
+                        isLinearizable && cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null)) {
                     require(possible.containsAll(shown), "shows an outdated item " + number);
                     require(shown.size() == 1 || search.readsEntries(), "repeats item " + number);
                 }
@@ -156,7 +157,7 @@ public final class PagesShowEachItemOnce {
             if (possible.contains(Item.EMPTY)) {
                 return Excuse.UNDECIDED_DELETE;
             }
-            if (cluster.history().mayHaveLostVotes()) {
+            if (cluster.history().losses().mayHaveLostVotes()) {
                 return Excuse.COPIES_LOST;
             }
             if (search.stored().table().isAlwaysWritable() && !search.isConsistent()) {
@@ -165,6 +166,7 @@ public final class PagesShowEachItemOnce {
             return isLinearizable
                     ? null
                     : cluster.history()
+                            .losses()
                             .excuseForLosing(cluster.scenario().replicas(), current.sentNanos, current.sentNanos);
         }
 

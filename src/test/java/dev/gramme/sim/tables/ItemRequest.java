@@ -177,10 +177,14 @@ final class ItemRequest {
     Excuse excuseForLoss() {
         History history = cluster.history();
         if (table.isAlwaysWritable()) {
-            return history.excuseForMissing(
-                    copies(), beganNanos, answeredNanos, cluster.timeline().nowNanos());
+            return history.losses()
+                    .excuseForMissing(
+                            copies(),
+                            beganNanos,
+                            answeredNanos,
+                            cluster.timeline().nowNanos());
         }
-        return history.mayHaveLostVotes() ? Excuse.COPIES_LOST : null;
+        return history.losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null;
     }
 
     /** Whether the disks of all nodes together have the item. */

@@ -165,7 +165,7 @@ public final class LocalIndexesAreConsistent {
         }
         if (!cluster.history()
                 .tally()
-                .judges(getClass(), cluster.history().mayHaveLostVotes() ? Excuse.COPIES_LOST : null)) {
+                .judges(getClass(), cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null)) {
             return;
         }
         writes.forEach((name, ofItem) -> {

@@ -67,7 +67,7 @@ public final class OnlyDueItemsVanish {
 
     /** A delete that is lost with most of its copies lets an item return. */
     private boolean mayHaveReturned() {
-        return !judges(cluster.history().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
+        return !judges(cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
     }
 
     /** The items of a table must stay until it is deleted. */

@@ -3,6 +3,7 @@ package dev.gramme.it.torture.history;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Losses;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -74,6 +75,6 @@ public final class Circumstances {
         wrongClocks.forEach(clock -> history.times().recordBound(clock.errorMillis, clock.fromNanos, clock.untilNanos));
         lostDisks.stream()
                 .filter(lost -> lost.atNanos >= fromNanos && lost.atNanos <= untilNanos)
-                .forEach(lost -> history.recordLoss(lost.node, History.Loss.WIPED_DISK, lost.atNanos));
+                .forEach(lost -> history.losses().record(lost.node, Losses.Kind.WIPED_DISK, lost.atNanos));
     }
 }

@@ -31,8 +31,7 @@ public final class AcknowledgedWritesSurvive implements Checker {
             for (Write write : history.writes()) {
                 if (write.key().equals(finalState.key())
                         && write.acknowledged()
-                        && history.tally().judges(getClass(), excuse(write, history))
-                        && !survives(write, finalState, history)) {
+                        && isWronglyLost(write, finalState, history)) {
                     write.attempts().stream()
                             .filter(a -> a.acknowledged() && isBinding(a, history))
                             .findFirst()
@@ -43,6 +42,15 @@ public final class AcknowledgedWritesSurvive implements Checker {
             }
         }
         return found;
+    }
+
+    private boolean isWronglyLost(Write write, FinalState finalState, History history) {
+        Excuse excuse = excuse(write, history);
+        boolean isLost = excuse == null && !survives(write, finalState, history);
+        if (isLost && history.mayBeReplacedAfterExpiry(write, Long.MAX_VALUE)) {
+            excuse = Excuse.REPLACED_AS_EXPIRED;
+        }
+        return history.tally().judges(getClass(), excuse) && isLost;
     }
 
     private static boolean survives(Write write, FinalState finalState, History history) {
@@ -57,7 +65,7 @@ public final class AcknowledgedWritesSurvive implements Checker {
                 return true;
             }
         }
-        return history.mayBeReplacedAfterExpiry(write, Long.MAX_VALUE);
+        return false;
     }
 
     /** Returns whether at least one acknowledgement of the write still counts after the losses of disks. */
@@ -88,6 +96,6 @@ public final class AcknowledgedWritesSurvive implements Checker {
     }
 
     private static @Nullable Excuse excuse(Write.Attempt attempt, History history) {
-        return history.excuseForLosing(attempt.w(), attempt.invokedNanos(), attempt.answeredNanos());
+        return history.losses().excuseForLosing(attempt.w(), attempt.invokedNanos(), attempt.answeredNanos());
     }
 }

@@ -41,12 +41,13 @@ public final class BatchesAreStoredWhole implements Checker {
         return history.writes().stream()
                 .filter(write -> batch.contains(write.key()))
                 .flatMap(write -> write.attempts().stream())
-                .map(attempt -> history.hadReadErrors(attempt.invokedNanos(), attempt.answeredNanos())
+                .map(attempt -> history.losses().hadReadErrors(attempt.invokedNanos(), attempt.answeredNanos())
                         ? Excuse.COPIES_LOST
-                        : history.excuseForLosing(
-                                attempt.acknowledged() ? attempt.w() : 1,
-                                attempt.invokedNanos(),
-                                attempt.answeredNanos()))
+                        : history.losses()
+                                .excuseForLosing(
+                                        attempt.acknowledged() ? attempt.w() : 1,
+                                        attempt.invokedNanos(),
+                                        attempt.answeredNanos()))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

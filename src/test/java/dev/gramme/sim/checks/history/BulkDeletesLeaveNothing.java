@@ -20,7 +20,7 @@ public final class BulkDeletesLeaveNothing implements Checker {
         for (BulkDeletion bulk : history.bulkDeletions()) {
             for (FinalState finalState : finalStates) {
                 if (bulk.isDone() && bulk.range().contains(finalState.key())) {
-                    history.tally().judged(getClass());
+                    history.tally().judged(getClass(), deletedValues(bulk, finalState, history));
                     check(bulk, finalState, history, found);
                 }
             }
@@ -31,9 +31,7 @@ public final class BulkDeletesLeaveNothing implements Checker {
     private static void check(BulkDeletion bulk, FinalState finalState, History history, List<String> found) {
         finalState.merged().values().forEach(value -> {
             Write write = history.writeOf(value);
-            if (write.ttlSeconds() == 0
-                    && bulk.isAfter(write)
-                    && StrictReadsSeeWrites.mustSee(bulk.asReadOf(write.key()), write, history)
+            if (mustDelete(bulk, write, history)
                     && history.tally()
                             .judges(
                                     BulkDeletesLeaveNothing.class,
@@ -44,5 +42,21 @@ public final class BulkDeletesLeaveNothing implements Checker {
                         + finalState.describe(history));
             }
         });
+    }
+
+    /** Counts the key's values that had to go, and are gone. */
+    private static long deletedValues(BulkDeletion bulk, FinalState finalState, History history) {
+        List<Write> left =
+                finalState.merged().values().stream().map(history::writeOf).toList();
+        return history.writes().stream()
+                .filter(write -> write.key().equals(finalState.key()) && !write.delete() && !left.contains(write))
+                .filter(write -> mustDelete(bulk, write, history))
+                .count();
+    }
+
+    private static boolean mustDelete(BulkDeletion bulk, Write write, History history) {
+        return write.ttlSeconds() == 0
+                && bulk.isAfter(write)
+                && StrictReadsSeeWrites.mustSee(bulk.asReadOf(write.key()), write, history);
     }
 }

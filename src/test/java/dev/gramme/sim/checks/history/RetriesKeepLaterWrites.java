@@ -34,7 +34,7 @@ public final class RetriesKeepLaterWrites implements Checker {
 
     private static void check(Version last, FinalState finalState, History history, List<String> found) {
         Write retried = history.writeOf(last);
-        history.tally().judged(RetriesKeepLaterWrites.class);
+        history.tally().judged(RetriesKeepLaterWrites.class, retriedOthers(retried, history));
         for (Write write : history.writes()) {
             if (write != retried
                     && write.key().equals(finalState.key())
@@ -62,9 +62,18 @@ public final class RetriesKeepLaterWrites implements Checker {
                 .anyMatch(first -> history.tally().judges(RetriesKeepLaterWrites.class, excuse(first, last, history)));
     }
 
+    /** Counts the key's other writes that were retried after an acknowledgement, and have not won. */
+    private static long retriedOthers(Write winner, History history) {
+        return history.writes().stream()
+                .filter(write -> write != winner && write.key().equals(winner.key()))
+                .filter(write -> write.attempts().stream().anyMatch(a -> a.invokedNanos() >= write.acknowledgedNanos()))
+                .count();
+    }
+
     private static @Nullable Excuse excuse(Write.Attempt first, Version last, History history) {
         VersionLedger.KnownVersion retry = history.ledger().require(last.dot());
-        return history.excuseForMissing(1, first.invokedNanos(), first.answeredNanos(), retry.atNanos()) != null
+        return history.losses().excuseForMissing(1, first.invokedNanos(), first.answeredNanos(), retry.atNanos())
+                        != null
                 ? Excuse.RETRY_FORGOTTEN
                 : history.ledger().forgetting().excuseForRetry(version(first, history), retry);
     }

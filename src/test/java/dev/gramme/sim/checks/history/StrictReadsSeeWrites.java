@@ -56,8 +56,9 @@ public final class StrictReadsSeeWrites implements Checker {
                                 && a.strict()
                                 && a.answeredNanos() < read.invokedNanos()
                                 && history.quorumsMeet(a, read)
-                                && binds.test(history.excuseForMissing(
-                                        a.w(), a.invokedNanos(), a.answeredNanos(), read.answeredNanos())));
+                                && binds.test(history.losses()
+                                        .excuseForMissing(
+                                                a.w(), a.invokedNanos(), a.answeredNanos(), read.answeredNanos())));
     }
 
     private static boolean shows(Read read, GetOutcome.Read answer, Write write, History history) {

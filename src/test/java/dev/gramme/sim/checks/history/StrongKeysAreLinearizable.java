@@ -27,7 +27,8 @@ public final class StrongKeysAreLinearizable implements Checker {
 
     /** Keys lose their guarantees together with their votes, but what happened until then must still have an order. */
     private Optional<String> violation(Key key, List<StrongOperation> operations, History history) {
-        List<StrongOperation> judged = history.mayHaveLostVotes() ? beforeLoss(operations, history) : operations;
+        List<StrongOperation> judged =
+                history.losses().mayHaveLostVotes() ? beforeLoss(operations, history) : operations;
         history.tally().judged(getClass(), judged.size());
         return Linearization.violation(judged)
                 .flatMap(found -> Linearization.violation(withRepeats(key, judged, history)));
@@ -50,7 +51,7 @@ public final class StrongKeysAreLinearizable implements Checker {
         List<StrongOperation> before = new ArrayList<>();
         for (StrongOperation operation : operations) {
             operation
-                    .asOf(history.votesLostNanos())
+                    .asOf(history.losses().votesLostNanos())
                     .ifPresentOrElse(before::add, () -> history.tally().excused(getClass(), Excuse.COPIES_LOST));
         }
         return before;

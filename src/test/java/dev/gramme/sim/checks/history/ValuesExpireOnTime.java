@@ -104,8 +104,12 @@ public final class ValuesExpireOnTime implements Checker {
     private static boolean mustLive(Read read, long readMillis, Write.ExpiryRenewal renewal, History history) {
         long endMillis = endMillis(renewal.invokedNanos(), renewal.ttlSeconds())
                 + aheadMillis(renewal, history.times()).min().orElse(0);
-        Excuse loss = history.excuseForMissing(
-                Math.min(2, history.replicas()), renewal.invokedNanos(), renewal.answeredNanos(), read.answeredNanos());
+        Excuse loss = history.losses()
+                .excuseForMissing(
+                        Math.min(2, history.replicas()),
+                        renewal.invokedNanos(),
+                        renewal.answeredNanos(),
+                        read.answeredNanos());
         return renewal.isKept()
                 && read.strict()
                 && read.invokedNanos() > renewal.answeredNanos()

@@ -1,0 +1,137 @@
+package dev.gramme.sim.history;
+
+import dev.gramme.model.ring.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The failures in which nodes may have lost data, and the operations that they excuse. */
+public final class Losses {
+    /** A way in which a node loses data. */
+    public enum Kind {
+        /** The process crashed before it had fsynced its last writes. */
+        UNFORCED_WRITES,
+        /** The disk was destroyed, or lost some of its data. */
+        SILENT,
+        /** The disk returned to an earlier state, and the node may rely on it before a witness tells it. */
+        UNWITNESSED_ROLLBACK,
+
+        /**
+         * The disk was replaced by an empty one or a snapshot, and the node knows it before it relies on the disk. This
+         * happens only when no earlier loss is left to repair.
+         */
+        WIPED_DISK,
+        /** An operator removed the node by force. Nobody reads what it has before it returns. */
+        REMOVED
+    }
+
+    private record Loss(NodeId node, Kind kind, long atNanos) {}
+
+    private final int replicas;
+    private final long maxUnforcedNanos;
+    private final List<Loss> losses = new ArrayList<>();
+    /** The end of each period in which some disk had read errors, by its beginning. */
+    private final SortedMap<Long, Long> readErrors = new TreeMap<>();
+
+    private long votesLostNanos = Long.MAX_VALUE;
+
+    Losses(int replicas, long maxUnforcedNanos) {
+        this.replicas = replicas;
+        this.maxUnforcedNanos = maxUnforcedNanos;
+    }
+
+    public long maxUnforcedNanos() {
+        return maxUnforcedNanos;
+    }
+
+    public void record(NodeId node, Kind kind, long nowNanos) {
+        losses.add(new Loss(node, kind, nowNanos));
+        if (kind == Kind.UNWITNESSED_ROLLBACK
+                || (replicas == 1 && anyDiskLost())
+                || 2 * nodesWith(Kind.REMOVED, 0, nowNanos) > replicas) {
+            recordLostVotes(nowNanos);
+        }
+    }
+
+    /** Returns why all {@code w} copies of a write that ran between these times may be gone; null if one is left. */
+    public @Nullable Excuse excuseForLosing(int w, long invokedNanos, long answeredNanos) {
+        int lostDisks = lostDisks(invokedNanos, Long.MAX_VALUE);
+        if (lostDisks >= w) {
+            return Excuse.COPIES_LOST;
+        }
+        return lostDisks + crashesBeforeSync(invokedNanos, answeredNanos) >= w ? Excuse.NOT_YET_SYNCED : null;
+    }
+
+    /** Returns why a quorum that overlaps with that of such a write may miss it at {@code readNanos}; else null. */
+    public @Nullable Excuse excuseForMissing(int w, long invokedNanos, long answeredNanos, long readNanos) {
+        int lostDisks = lostDisks(invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
+        if (lostDisks >= w || nodesWith(Kind.UNWITNESSED_ROLLBACK, invokedNanos, readNanos) > 0) {
+            return Excuse.COPIES_LOST;
+        }
+        return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;
+    }
+
+    /** Wiped disks count as one, because each is rebuilt before the next is wiped. */
+    private int lostDisks(long fromNanos, long toNanos) {
+        return nodesWith(Kind.SILENT, fromNanos, toNanos) + Math.min(1, nodesWith(Kind.WIPED_DISK, fromNanos, toNanos));
+    }
+
+    /**
+     * Records that a node quarantines a partition. If it has missed a purge because its disk was lost, that loss
+     * extends to the copies which it has received since.
+     */
+    public void recordQuarantine(NodeId node, long nowNanos) {
+        losses.reversed().stream()
+                .filter(event ->
+                        event.node.equals(node) && (event.kind == Kind.SILENT || event.kind == Kind.WIPED_DISK))
+                .findFirst()
+                .ifPresent(event -> record(node, event.kind, nowNanos));
+    }
+
+    private int crashesBeforeSync(long invokedNanos, long answeredNanos) {
+        long syncedNanos = Math.min(answeredNanos, Long.MAX_VALUE - maxUnforcedNanos) + maxUnforcedNanos;
+        return maxUnforcedNanos == 0 ? 0 : nodesWith(Kind.UNFORCED_WRITES, invokedNanos, syncedNanos);
+    }
+
+    public void recordReadErrors(long fromNanos, long toNanos) {
+        readErrors.merge(fromNanos, toNanos, Math::max);
+    }
+
+    public boolean hadReadErrors(long fromNanos, long toNanos) {
+        return readErrors.headMap(toNanos).values().stream().anyMatch(endNanos -> endNanos >= fromNanos);
+    }
+
+    /** Records a loss that strong buckets do not promise to survive. */
+    public void recordLostVotes(long nowNanos) {
+        votesLostNanos = Math.min(votesLostNanos, nowNanos);
+    }
+
+    /** Returns when a node first forgot votes without knowing it, or a key lost most of its owners, if ever. */
+    public long votesLostNanos() {
+        return votesLostNanos;
+    }
+
+    /** Returns whether {@link #votesLostNanos} has come. */
+    public boolean mayHaveLostVotes() {
+        return votesLostNanos < Long.MAX_VALUE;
+    }
+
+    public boolean anyDiskLost() {
+        return lostDisks(0, Long.MAX_VALUE) > 0;
+    }
+
+    /** Returns how many nodes had such a loss between the two times. */
+    public int nodesWith(Kind kind, long fromNanos, long toNanos) {
+        SortedSet<NodeId> nodes = new TreeSet<>();
+        for (Loss event : losses) {
+            if (event.kind == kind && event.atNanos >= fromNanos && event.atNanos <= toNanos) {
+                nodes.add(event.node);
+            }
+        }
+        return nodes.size();
+    }
+}
