@@ -230,11 +230,10 @@ public final class IndexesEqualTheirValues {
         return states;
     }
 
-    /** A value that has expired at any node may be missing. */
+    /** A value that has expired at any node may be missing, even if the time has gone back since. */
     private long wallMillis() {
         return cluster.nodes().stream()
                 .mapToLong(node -> node.now().wallMillis())
-                .max()
-                .orElseThrow();
+                .reduce(cluster.times().reachedMillis(), Math::max);
     }
 }

@@ -76,6 +76,12 @@ public final class TimeFollowsMajority extends LiveChecker {
         checkAll();
     }
 
+    /** Returns the latest time of day that any node has had confirmed. */
+    public long reachedMillis() {
+        return cluster.nodes().getFirst().clock().trueMillis()
+                + cluster.history().times().reachedAheadMillis(0, nowNanos());
+    }
+
     /** Records the time with which a process handles an event. */
     public void observe(NodeProcess process, boolean datesWrite) {
         if (isWatching) {
