@@ -9,7 +9,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.RetryTimeout;
+import dev.gramme.protocol.core.hedge.RetryTimeout;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.VoteRequest;
 import java.util.HashMap;

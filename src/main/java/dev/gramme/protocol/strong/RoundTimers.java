@@ -5,8 +5,8 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.RetryTimeout;
 import dev.gramme.protocol.core.hedge.Hedging;
+import dev.gramme.protocol.core.hedge.RetryTimeout;
 import dev.gramme.protocol.core.hedge.UsualLatency;
 
 /**

@@ -5,9 +5,9 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.protocol.compat.OlderProposers;
 import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
-import dev.gramme.protocol.core.RetryTimeout;
 import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.core.hedge.RequestKind;
+import dev.gramme.protocol.core.hedge.RetryTimeout;
 
 /**
  * The differences between forwarding a plain write, a proposal and a strong read.

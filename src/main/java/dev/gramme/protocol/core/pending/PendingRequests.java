@@ -6,7 +6,7 @@ import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
-import dev.gramme.protocol.core.RetryTimeout;
+import dev.gramme.protocol.core.hedge.RetryTimeout;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

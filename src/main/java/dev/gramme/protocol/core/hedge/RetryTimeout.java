@@ -1,4 +1,4 @@
-package dev.gramme.protocol.core;
+package dev.gramme.protocol.core.hedge;
 
 /**
  * Computes a request's <i>patience</i>: how long it waits for an answer before it is repeated or given to another node.
