@@ -9,6 +9,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -51,7 +52,7 @@ final class VersionMinter {
         long arrival = clock.tickAfter(command.seenTime(), now.wallMillis());
         long time =
                 command.options().attempt() instanceof AttemptTimes attempt ? attempt.requestTime(arrival) : arrival;
-        if (bucket.policy() == ConflictPolicy.STRONG) {
+        if (bucket.policy() == ConflictPolicy.STRONG || ClusterState.isAlwaysStrong(command.key())) {
             // A strong write's age counts from this time, so it must not run ahead as the hybrid clock can.
             time = Math.min(time, HybridLogicalClock.firstOf(now.wallMillis() + 1) - 1);
         }

@@ -2,8 +2,11 @@ package dev.gramme.protocol.strong;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -94,6 +97,19 @@ class LateStrongWritesTest {
         assertThat(outcomeOf(aged(put("behind"), WINDOW.freshMillis() + WINDOW.skewMillis())))
                 .isInstanceOf(PutOutcome.Written.class);
         assertThat(outcomeOf(aged(put("ahead"), -WINDOW.skewMillis()))).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Catalogue.AGREEMENTS, ChangeStream.PAGES})
+    void a_busy_system_key_takes_fresh_writes_while_the_hybrid_clock_is_ahead(String bucket) {
+        Key key = Key.of(bucket, "head");
+        long aheadTime = HybridLogicalClock.firstOf(cluster.wallMillis() + 50_000);
+        for (int i = 0; i <= WINDOW.strongRequests(); i++) {
+            PutCommand write =
+                    new PutCommand(key, CausalContext.EMPTY, aheadTime, put("v").action(), RequestOptions.DEFAULT);
+
+            assertThat(outcomeOf(write.withMode(Preconditions.NONE))).isInstanceOf(PutOutcome.Written.class);
+        }
     }
 
     @Test
