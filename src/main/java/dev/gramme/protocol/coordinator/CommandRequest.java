@@ -1,6 +1,8 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.PlainDocument;
+import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.KeyCommand;
@@ -77,5 +79,15 @@ public record CommandRequest(ReplyTarget replyTarget, KeyCommand command, int pa
     /** Returns the size of the value or change that the command carries. */
     public int valueBytes() {
         return command instanceof PutCommand put ? InternalClient.sizeBytes(put.action()) : 0;
+    }
+
+    /** Whether this is a strong write that returns an item or a document, which only its proposer is sure to know. */
+    public boolean returnsResult() {
+        if (!(command instanceof PutCommand put)) {
+            return false;
+        }
+        return put.action() instanceof Action.Patch patch
+                ? put.preconditions().returnsValue() && !PlainDocument.isRenewal(patch)
+                : ProposedItemWrite.returnsItem(put.action());
     }
 }

@@ -118,7 +118,7 @@ final class RecentAnswers {
     }
 
     /** Drops the oldest answers and fingerprints for which there is no room. */
-    void trim(boolean leavesFingerprints) {
+    void trim(boolean isItem) {
         int size = 0;
         for (Answer answer : answers) {
             size += HEAD_BYTES + answer.bytes.size();
@@ -126,7 +126,8 @@ final class RecentAnswers {
         while (size > MAX_BYTES) {
             Answer oldest = answers.removeFirst();
             size -= HEAD_BYTES + oldest.bytes.size();
-            if (leavesFingerprints) {
+            // A bare expiry is not worth a fingerprint, which would double the answers of a busy lease.
+            if (isItem || oldest.bytes.size() > Long.BYTES) {
                 fingerprints.add(oldest.asFingerprint());
             }
         }

@@ -129,7 +129,7 @@ final class RecentRequests {
     void add(PutCommand command, Result result, Bytes answer, Bytes kept) {
         long keyHash = ReplacedWrite.hash(command.action().idempotencyKey());
         answers.add(keyHash, nowSeconds, answer, kept);
-        answers.trim(/* leavesFingerprints= */ command.action() instanceof Action.ItemChange);
+        answers.trim(/* isItem= */ command.action() instanceof Action.ItemChange);
         entries.int64(keyHash).int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
     }
 

@@ -41,9 +41,9 @@ final class RepeatedWrite {
     }
 
     /**
-     * Returns the answer of a successful put or patch: its expiry, or a client that has lost a lease
-     * would think that it still has time, and then any document that it returns. Every change of the proposer repeats
-     * the writes in flight, whose clients would otherwise not learn which number they have drawn from a counter.
+     * Returns the answer of a successful put or patch: its expiry, and then any document that it returns. Without the
+     * expiry, a client that has lost a lease would think that it still has time. Without the document, a client whose
+     * write is repeated would not learn which number it has drawn from a counter.
      */
     static Bytes answerOf(PutCommand command, Content written) {
         boolean hasDocument = command.preconditions().returnsValue()

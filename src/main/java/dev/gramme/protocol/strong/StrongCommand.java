@@ -1,6 +1,5 @@
 package dev.gramme.protocol.strong;
 
-import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
@@ -229,7 +228,6 @@ final class StrongCommand extends Operation {
     }
 
     private boolean mayMove(EventContext event) {
-
         boolean isUnderstood = !(request.replyTarget() instanceof ReplyTarget.Peer sender)
                 || event.cluster().view().understands(sender.node(), Formats.OFFERS);
         long waitedMillis = (event.nanos() - arrivedNanos) / EventContext.NANOS_PER_MILLI;
@@ -237,11 +235,9 @@ final class StrongCommand extends Operation {
                 || (isUnderstood && waitedMillis >= context.limits().replicaTimeoutMillis());
     }
 
-    /** Whether the command is proposed and returns an item, which another proposer may be unable to tell. */
+    /** Whether the command has been proposed, and has a result that another proposer may not know. */
     private boolean holdsResult() {
-        return !answers.all().isEmpty()
-                && request.action() instanceof Action action
-                && ProposedItemWrite.returnsItem(action);
+        return !answers.all().isEmpty() && request.returnsResult();
     }
 
     /** Hands back an offer that has ended, since its sender may have turned to another proposer. */

@@ -19,6 +19,7 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
@@ -149,10 +150,7 @@ class ReturnedItemsTest {
 
     @Test
     void a_large_patched_document_is_returned_after_it_was_replaced() {
-        Action patch = Change.patch(Bytes.utf8("{\"add\":{\"/tags\":[\"" + "x".repeat(300) + "\"]}}"))
-                .asPatch(Bytes.utf8("patch"));
-        PutCommand command = new PutCommand(KEY, CausalContext.EMPTY, 0, patch, RequestOptions.DEFAULT)
-                .withMode(new Preconditions(true, null, null));
+        PutCommand command = patch("patch", "x".repeat(300));
         ProposedAnswers own = new ProposedAnswers();
         StrongKeyMachine round = machine(VersionSet.EMPTY);
         PutOutcome.Written first = (PutOutcome.Written) round.carryOut(command, cluster.wallMillis(), own);
@@ -162,5 +160,47 @@ class ReturnedItemsTest {
                         .returnedValue()
                         .value())
                 .isEqualTo(first.returnedValue().value());
+    }
+
+    @Test
+    void a_small_patched_document_is_returned_after_the_rest_of_its_round_has_pushed_it_out() {
+        PutCommand command = patch("first", "a");
+        ProposedAnswers own = new ProposedAnswers();
+        StrongKeyMachine round = machine(VersionSet.EMPTY);
+        round.carryOut(command, cluster.wallMillis(), own);
+        for (int i = 1; i < Round.MAX_COMMANDS; i++) {
+            round.carryOut(patch("later" + i, "b"));
+        }
+
+        assertThat(documentIn(again(command, round, own))).isEqualTo("{\"tags\":[\"a\"]}");
+    }
+
+    @Test
+    void a_large_patched_document_is_returned_by_a_proposer_that_answers_late() {
+        cluster.bucket(KEY.bucket(), ConflictPolicy.STRONG);
+        for (int i = 0; i < 30; i++) {
+            cluster.send(entry, patch("earlier" + i, "x".repeat(300)));
+        }
+        List<MiniCluster.Flight> held = new ArrayList<>();
+        cluster.lost = flight -> flight.from().equals(proposer) && flight.to().equals(entry) && held.add(flight);
+        long request = cluster.send(entry, patch("own", "own"));
+        cluster.send(proposer, patch("later", "later"));
+        cluster.pass(100);
+
+        List.copyOf(held).forEach(flight -> cluster.deliver(proposer, entry, flight.message()));
+
+        assertThat(documentIn(cluster.puts.get(request))).contains("own").doesNotContain("later");
+    }
+
+    private static PutCommand patch(String name, String tag) {
+        Action patch = Change.patch(Bytes.utf8("{\"add\":{\"/tags\":[\"" + tag + "\"]}}"))
+                .asPatch(Bytes.utf8(name));
+        return new PutCommand(KEY, CausalContext.EMPTY, 0, patch, RequestOptions.DEFAULT)
+                .withMode(new Preconditions(true, null, null));
+    }
+
+    private static String documentIn(PutOutcome outcome) {
+        Content returned = ((PutOutcome.Written) outcome).returnedValue();
+        return returned == null ? "" : returned.value().text();
     }
 }

@@ -49,11 +49,18 @@ class HotCounterTest {
                     .pick(run.cluster.nodes())
                     .process()
                     .put(run.increment(key).withMode(RETURNING), outcome -> drawn.add(shownBy(outcome)));
+            if (n % 10 == 0) {
+                // Unlike the increments, reads are hedged, and so make other owners propose.
+                run.dice
+                        .pick(run.cluster.nodes())
+                        .process()
+                        .get(new GetCommand(key, RequestOptions.DEFAULT), outcome -> {});
+            }
             run.pass(1);
         }
         run.pass(2_000);
 
-        assertThat(run.count(MetricEvent.PROPOSER_RESIGNED) + run.count(MetricEvent.PUT_HEDGED))
+        assertThat(run.count(MetricEvent.PROPOSER_RESIGNED) + run.count(MetricEvent.STRONG_OUTBID))
                 .isPositive();
         assertThat(IntStream.rangeClosed(1, NUMBERS).filter(n -> !drawn.contains("{\"n\":" + n + "}")))
                 .as("the numbers that no client got")

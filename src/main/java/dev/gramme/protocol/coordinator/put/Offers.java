@@ -1,6 +1,5 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.ConflictPolicy;
@@ -40,7 +39,7 @@ public final class Offers {
             return false;
         }
         // Only the proposer that has applied the write is sure to know its result.
-        if (ProposedItemWrite.returnsItem(action)) {
+        if (request.returnsResult()) {
             return false;
         }
         if (cluster.policy(request.key()) == ConflictPolicy.SIBLINGS && !cluster.remembersResentWrites(request.key())) {
