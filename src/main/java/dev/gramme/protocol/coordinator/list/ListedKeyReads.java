@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.list;
 
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.ListCommand;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * are left out.
  *
  * <p>The page ends early if its values are large, if time runs short, or before the first key for which there is no
- * memory. The client then continues with the next page.
+ * memory, or no room among the requests in flight. The client then continues with the next page.
  */
 final class ListedKeyReads {
     private static final int MAX_IN_FLIGHT = 16;
@@ -141,7 +142,8 @@ final class ListedKeyReads {
                 }
             }
             case GetOutcome.Failed failed
-            when position > 0 && failed.equals(GetOutcome.NO_MEMORY) -> end = Math.min(end, position);
+            when position > 0 && (failed.equals(GetOutcome.NO_MEMORY) || failed.failure() == Failure.OVERLOADED) ->
+                end = Math.min(end, position);
             case GetOutcome.Failed failed -> failure = failed;
         }
     }

@@ -107,6 +107,26 @@ class ListingTest {
     }
 
     @Test
+    void a_page_ends_before_the_first_key_for_whose_get_the_node_has_no_room() {
+        MiniCluster busy = new MiniCluster(4, 3, 2);
+        for (String sort : List.of("1", "2", "3")) {
+            Key record = Key.of("b", new FullName(KEY.name(), Bytes.utf8(sort)), busy.ring.partitions());
+            busy.put(asked, record, CausalContext.EMPTY, "v");
+            busy.pass(20);
+            busy.disks
+                    .get(busy.owners(KEY).getLast())
+                    .apply(new Mutation.SetState(partition, record, VersionSet.EMPTY));
+        }
+        KeyRange records = KeyRange.ofRecords("b", KEY.name(), Bytes.EMPTY, null, false);
+
+        ListOutcome outcome = busy.list(asked, new ListCommand.Keys(partition, records, 9, false, STRICT.withR(3)));
+
+        ListOutcome.Keys page = assertInstanceOf(ListOutcome.Keys.class, outcome);
+        assertEquals(List.of("key/1"), names(page));
+        assertEquals(page.entries().getLast().name(), page.last());
+    }
+
+    @Test
     void a_deleted_key_is_not_listed_although_one_owner_still_has_its_value() {
         CausalContext context =
                 cluster.put(asked, KEY, CausalContext.EMPTY, "v").context();
