@@ -91,7 +91,12 @@ final class ShardReader {
                 checker.reachedEnd(shard);
             }
             earlier.add(next);
-            position = random.chance(0.05) ? earlier.get(Math.max(0, earlier.size() - 1 - random.below(12))) : next;
+            if (random.chance(0.05)) {
+                // The later positions are dropped, because a jump forward to one of them would skip events.
+                earlier.subList(Math.max(1, earlier.size() - random.below(12)), earlier.size())
+                        .clear();
+            }
+            position = earlier.getLast();
         } else if (outcome instanceof ChangesOutcome.Gone gone) {
             checker.gone(shard, gone);
             position = null;

@@ -95,6 +95,9 @@ public final class IndexesEqualTheirValues {
                 .map(cluster::node)
                 .toList();
         Set<String> known = new TreeSet<>();
+        for (BucketProperties bucket : members.getFirst().buckets().values()) {
+            bucket.indexes().all().forEach(index -> known.add(Entries.bucketOf(bucket.bucket(), index)));
+        }
         for (IndexedBucket bucket : buckets) {
             BucketProperties properties = members.getFirst().buckets().get(bucket.name);
             if (!members.stream()
@@ -103,7 +106,7 @@ public final class IndexesEqualTheirValues {
                 return List.of("the members do not agree on " + bucket.name);
             }
             for (Index index : properties.indexes().all()) {
-                known.add(Entries.bucketOf(bucket.name, index));
+
                 checkBuilt(Entries.bucketOf(bucket.name, index), remaining);
                 IndexedBucket.CITIES.forEach(city -> compare(properties, index, city, remaining));
                 if (index.isOverArray()) {
