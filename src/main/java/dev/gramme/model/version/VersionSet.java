@@ -231,6 +231,15 @@ public record VersionSet(
         return register != null ? this : withReplaced(replaced.newest(window.replacedWrites()));
     }
 
+    /** Whether readers may see other values than in {@code other}. Resent changes affect how documents merge. */
+    public boolean mayReadDifferentlyFrom(VersionSet other) {
+        return !siblings.equals(other.siblings)
+                || (siblings.size() > 1
+                        && !replaced.resent().equals(other.replaced.resent())
+                        && siblings.stream()
+                                .anyMatch(sibling -> sibling.content().isOfDocument()));
+    }
+
     public boolean hasResentWrites() {
         return !replaced.resent().isEmpty();
     }

@@ -180,7 +180,7 @@ public final class Notices implements OutboxConsumer {
 
     /**
      * Whether a stored state needs a notice. In a history, it does if the key has unsent changes and they differ from
-     * before. In a stream of keys, it does if the siblings have changed.
+     * before. In a stream of keys, it does if the values may have changed.
      */
     private boolean isNews(ChangeStream stream, VersionSet before, VersionSet after) {
         if (stream.isHistory()) {
@@ -196,7 +196,7 @@ public final class Notices implements OutboxConsumer {
         boolean staysEmpty = after.register() != null
                 && after.values().isEmpty()
                 && before.values().isEmpty();
-        return !isTransfer && !staysEmpty && !before.siblings().equals(after.siblings());
+        return !isTransfer && !staysEmpty && after.mayReadDifferentlyFrom(before);
     }
 
     private void deliver(PendingUpdate update, EventContext event) {

@@ -107,7 +107,7 @@ public final class IndexUpkeep implements OutboxConsumer {
 
     private static void addUpdates(
             Mutation.SetState set, VersionSet before, DeliveryQueue.Additions added, ClusterState cluster) {
-        if (before.siblings().equals(set.state().siblings())) {
+        if (!set.state().mayReadDifferentlyFrom(before)) {
             return;
         }
         List<Index> indexes = cluster.bucket(set.key().bucket()).indexes().all();

@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.document.Change;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
@@ -82,6 +88,29 @@ class NoticesTest implements PartialEffects {
         assertThat(sent)
                 .map(reply -> ((ShardMessage.Flushed) reply).isComplete())
                 .containsExactly(true, false);
+    }
+
+    @Test
+    void a_reminder_that_may_change_how_siblings_merge_causes_a_notice() {
+        VersionSet siblings = documentOf(7).merge(documentOf(8));
+        VersionSet reminded = siblings.rememberingResent(List.of(new ReplacedWrite(5, 1, new Dot(7, 1), 0)));
+        notices.entriesFor(
+                new Mutation.SetState(FiveNodes.PARTITION, Key.of("b", "k"), reminded),
+                () -> siblings,
+                new WriteId(1),
+                atSecond(0));
+        notices.tick(atSecond(0));
+
+        assertThat(sent).singleElement().isInstanceOf(ShardMessage.Changed.class);
+    }
+
+    private static VersionSet documentOf(long actor) {
+        Dot dot = new Dot(actor, 1);
+        Action change = Change.patch(Bytes.utf8("{\"increment\":{\"/n\":1}}")).asPatch(Bytes.EMPTY);
+        Content content = DocumentState.of(VersionSet.EMPTY)
+                .with(List.of(new DocumentState.Asked(dot, change)), CausalContext.EMPTY, 1, RetryWindow.DEFAULT, 0)
+                .content();
+        return VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(dot, 1, content));
     }
 
     private EventContext atSecond(int second) {

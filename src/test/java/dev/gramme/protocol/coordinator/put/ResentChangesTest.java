@@ -2,6 +2,9 @@ package dev.gramme.protocol.coordinator.put;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.item.ItemCall;
@@ -25,11 +28,13 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +112,41 @@ class ResentChangesTest {
         four.pass(50);
         addThreeWithout(first);
         assertThat(readWith(first)).containsExactly("{\"n\":103}");
+    }
+
+    @Test
+    void an_index_follows_a_document_that_a_late_reminder_corrects() {
+        silence(first);
+        four.send(entry, deposit);
+        four.pass(50);
+        addThreeWithout(first);
+        VersionSet reminded = four.held(first, KEY).merge(four.held(third, KEY));
+
+        assertThat(indexEntriesAfter(reminded.withoutResentWrites(), reminded))
+                .isEqualTo(indexEntriesAfter(reminded))
+                .isNotEqualTo(indexEntriesAfter(reminded.withoutResentWrites()));
+    }
+
+    private static List<Key> indexEntriesAfter(VersionSet... states) {
+        MiniCluster three = new MiniCluster(3, 3);
+        NodeId owner = three.owners(KEY).getFirst();
+        Index index = new Index("n", List.of("/n"), 1, false).built();
+        three.bucket(BucketProperties.builder(KEY.bucket())
+                .policy(ConflictPolicy.MERGE)
+                .quorums(2, 2)
+                .build()
+                .with(new Indexes(List.of(index), true))
+                .at(1));
+        three.pass(500);
+        for (VersionSet state : states) {
+            three.ids.forEach(
+                    id -> three.deliver(owner, id, new Message.ReplicaPut(1, KEY, state, null, PurgeFence.NONE)));
+            three.pass(500);
+        }
+        return three.disks.get(owner).owned.keySet().stream()
+                .filter(key -> key.bucket().equals(Entries.bucketOf(KEY.bucket(), index))
+                        && !three.held(owner, key).values().isEmpty())
+                .toList();
     }
 
     @Test
