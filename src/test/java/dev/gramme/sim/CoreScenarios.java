@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 final class CoreScenarios {
     private static final List<Scenario> FIXED_RING = List.of(
             of("no faults"),
-            of("swarm").withNodes(3, 6),
+            of("three to six nodes").withNodes(3, 6),
             of("a few busy keys").withNodes(3, 6).with(Workload.FEW_KEYS),
             of("crashes", Fault.CRASH),
             of("crashes on a flaky network", Fault.CRASH, Fault.DROP, Fault.DUPLICATE, Fault.DELAY, Fault.REORDER),

@@ -106,7 +106,7 @@ public final class MissedBucketsKeepPromises {
             }
         });
         agreed.forEach((key, dot) -> {
-            if (isBroken(storedDots(key).equals(List.of(dot)), ofVotes)) {
+            if (isBroken(storedDots(key).equals(List.of(dot)), history.losses().excuseForStrongKey(key))) {
                 add(key + " has " + storedDots(key) + " in place of the agreed " + dot);
             }
         });

@@ -5,6 +5,7 @@ import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
@@ -50,10 +51,10 @@ final class HedgedWrite {
         write.markHedged();
     }
 
-    /** Whether clients hedge in this simulation. Older programs would ignore the dates. */
+    /** Whether clients hedge by now. Members before 0.6 would ignore the dates. */
     static boolean isUsedIn(SimCluster cluster) {
         return cluster.random().fork("hedging").chance(cluster.scenario().has(Feature.SHORT_MEMORIES) ? 0.8 : 0.4)
-                && !cluster.history().hasMixedPrograms()
+                && cluster.olderPrograms().allUnderstand(Formats.HEDGED_WRITES)
                 && !cluster.scenario().has(Feature.TINY_QUEUES);
     }
 

@@ -146,7 +146,7 @@ public final class FaultInjector {
 
         ringChanges.growTo(GROWN_NODES, dice);
         ringChanges.whenChanging(() -> timeline.after(dice.exponential(100 * Timeline.MILLI), () -> {
-            cluster.history().losses().recordLostVotes(timeline.nowNanos());
+            cluster.history().losses().recordLostVotes(key -> true, timeline.nowNanos());
             applyFor(dice.exponential(Timeline.SECOND), founder::wipeDisk, founder::start);
         }));
     }

@@ -76,10 +76,6 @@ public final class History {
         return mixedPrograms && nanos <= upgradedNanos;
     }
 
-    public boolean hasMixedPrograms() {
-        return mixedPrograms;
-    }
-
     public Tally tally() {
         return tally;
     }

@@ -1,12 +1,15 @@
 package dev.gramme.sim.history;
 
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The failures in which nodes may have lost data, and the operations that they excuse. */
@@ -31,13 +34,15 @@ public final class Losses {
 
     private record Loss(NodeId node, Kind kind, long atNanos) {}
 
+    private record LostVotes(Predicate<Key> keys, long atNanos) {}
+
     private final int replicas;
     private final long maxUnforcedNanos;
     private final List<Loss> losses = new ArrayList<>();
     /** The end of each period in which some disk had read errors, by its beginning. */
     private final SortedMap<Long, Long> readErrors = new TreeMap<>();
 
-    private long votesLostNanos = Long.MAX_VALUE;
+    private final List<LostVotes> lostVotes = new ArrayList<>();
 
     Losses(int replicas, long maxUnforcedNanos) {
         this.replicas = replicas;
@@ -50,10 +55,8 @@ public final class Losses {
 
     public void record(NodeId node, Kind kind, long nowNanos) {
         losses.add(new Loss(node, kind, nowNanos));
-        if (kind == Kind.UNWITNESSED_ROLLBACK
-                || (replicas == 1 && anyDiskLost())
-                || 2 * nodesWith(Kind.REMOVED, 0, nowNanos) > replicas) {
-            recordLostVotes(nowNanos);
+        if ((replicas == 1 && anyDiskLost()) || 2 * nodesWith(Kind.REMOVED, 0, nowNanos) > replicas) {
+            recordLostVotes(key -> true, nowNanos);
         }
     }
 
@@ -106,18 +109,25 @@ public final class Losses {
     }
 
     /** Records a loss that strong buckets do not promise to survive. */
-    public void recordLostVotes(long nowNanos) {
-        votesLostNanos = Math.min(votesLostNanos, nowNanos);
+    public void recordLostVotes(Predicate<Key> keys, long nowNanos) {
+        lostVotes.add(new LostVotes(keys, nowNanos));
     }
 
-    /** Returns when a node first forgot votes without knowing it, or a key lost most of its owners, if ever. */
-    public long votesLostNanos() {
-        return votesLostNanos;
+    /** Returns when an owner of the key first forgot votes without knowing it, or most of its owners were lost. */
+    public OptionalLong votesLostNanos(Key key) {
+        return lostVotes.stream()
+                .filter(loss -> loss.keys.test(key))
+                .mapToLong(LostVotes::atNanos)
+                .min();
     }
 
-    /** Returns whether {@link #votesLostNanos} has come. */
+    public @Nullable Excuse excuseForStrongKey(Key key) {
+        return votesLostNanos(key).isPresent() ? Excuse.COPIES_LOST : null;
+    }
+
+    /** Whether any key has lost votes so far. That excuses operations which rest on keys in many partitions. */
     public boolean mayHaveLostVotes() {
-        return votesLostNanos < Long.MAX_VALUE;
+        return !lostVotes.isEmpty();
     }
 
     public boolean anyDiskLost() {

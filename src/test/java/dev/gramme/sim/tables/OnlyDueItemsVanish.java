@@ -5,6 +5,7 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
@@ -57,7 +58,7 @@ public final class OnlyDueItemsVanish {
                         && session.endsSeconds < dueSeconds;
                 if ((bucket.isRetired() ? session.wasSettled : isExpired)
                         && read(life, session) != null
-                        && !mayHaveReturned()) {
+                        && !mayHaveReturned(session.key)) {
                     findings.add(session.key + " outlives its " + (bucket.isRetired() ? "table" : "time to live"));
                 }
             }
@@ -66,8 +67,8 @@ public final class OnlyDueItemsVanish {
     }
 
     /** A delete that is lost with most of its copies lets an item return. */
-    private boolean mayHaveReturned() {
-        return !judges(cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
+    private boolean mayHaveReturned(Key key) {
+        return !judges(cluster.history().losses().excuseForStrongKey(key));
     }
 
     /** The items of a table must stay until it is deleted. */

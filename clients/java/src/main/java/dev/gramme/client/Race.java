@@ -89,7 +89,8 @@ final class Race {
                 hedging.measured(routing.kind(), wokenNanos - done.sentNanos);
             }
             if (inFlight.isEmpty() && needsReminder(done)) {
-                sender.apply(done.node);
+                // The caller does not wait for a reminder.
+                var unused = sender.apply(done.node);
             }
             return inFlight.isEmpty()
                     ? completedFuture(ended)

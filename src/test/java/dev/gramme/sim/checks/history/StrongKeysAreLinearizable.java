@@ -9,6 +9,7 @@ import dev.gramme.sim.history.StrongOperation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Checks that each key of a strong bucket behaves like a single copy: conditions hold, reads see every write that ended
@@ -27,8 +28,9 @@ public final class StrongKeysAreLinearizable implements Checker {
 
     /** Keys lose their guarantees together with their votes, but what happened until then must still have an order. */
     private Optional<String> violation(Key key, List<StrongOperation> operations, History history) {
+        OptionalLong lostNanos = history.losses().votesLostNanos(key);
         List<StrongOperation> judged =
-                history.losses().mayHaveLostVotes() ? beforeLoss(operations, history) : operations;
+                lostNanos.isPresent() ? before(lostNanos.getAsLong(), operations, history) : operations;
         history.tally().judged(getClass(), judged.size());
         return Linearization.violation(judged)
                 .flatMap(found -> Linearization.violation(withRepeats(key, judged, history)));
@@ -47,11 +49,11 @@ public final class StrongKeysAreLinearizable implements Checker {
         return all;
     }
 
-    private List<StrongOperation> beforeLoss(List<StrongOperation> operations, History history) {
+    private List<StrongOperation> before(long lostNanos, List<StrongOperation> operations, History history) {
         List<StrongOperation> before = new ArrayList<>();
         for (StrongOperation operation : operations) {
             operation
-                    .asOf(history.losses().votesLostNanos())
+                    .asOf(lostNanos)
                     .ifPresentOrElse(before::add, () -> history.tally().excused(getClass(), Excuse.COPIES_LOST));
         }
         return before;
