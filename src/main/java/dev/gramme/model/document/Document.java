@@ -190,7 +190,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             List<Dot> known = dots.stream().filter(seen::covers).toList();
             Dot counted = known.stream()
                     .filter(dot -> tallies.stream().anyMatch(tally -> tally.isResetIn(seen, dot)))
-                    .findFirst()
+                    .min(Tally.countedFirst(tallies))
                     .orElse(known.isEmpty() ? dots.getFirst() : known.getFirst());
             corrected.replaceAll(tally -> countedOnce(tally, dots, counted));
         }

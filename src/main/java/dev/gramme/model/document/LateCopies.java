@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -78,15 +79,7 @@ final class LateCopies {
         if (changes.isEmpty()) {
             return document;
         }
-        List<Tally> tallies = new ArrayList<>(document.tallies());
-        for (List<Dot> dots : changes) {
-            Map<String, BigDecimal> amounts = amountsOf(dots);
-            Dot counted = dots.stream()
-                    .filter(dot -> amounts.keySet().stream().anyMatch(path -> isReset(dot, path, tallies)))
-                    .findFirst()
-                    .orElse(hasUnknownCopy(dots) ? null : dots.getFirst());
-            countOnly(counted, dots, tallies);
-        }
+        List<Tally> tallies = countedAsIn(document.context(), document).tallies();
         boolean isKnownToAll = changes.stream()
                 .flatMap(List::stream)
                 .allMatch(dot ->
@@ -95,15 +88,21 @@ final class LateCopies {
         return new Document(document.context(), parts, tallies, document.changes());
     }
 
-    /** Returns the document with the numbers that a client has read before it could see all copies. */
+    /** Returns the document with the numbers that a client with this context has read. */
     Document countedAsIn(CausalContext seen, Document document) {
         if (changes.isEmpty()) {
             return document;
         }
         List<Tally> tallies = new ArrayList<>(document.tallies());
         for (List<Dot> dots : changes) {
-            if (!dots.stream().allMatch(seen::covers)) {
-                dots.stream().filter(seen::covers).findFirst().ifPresent(read -> countOnly(read, dots, tallies));
+            List<Dot> read = dots.stream().filter(seen::covers).toList();
+            if (!read.isEmpty()) {
+                Set<String> paths = amountsOf(dots).keySet();
+                Dot counted = read.stream()
+                        .filter(dot -> paths.stream().anyMatch(path -> isResetIn(seen, dot, path, tallies)))
+                        .min(Tally.countedFirst(tallies))
+                        .orElse(hasUnknownCopy(dots) ? null : read.getFirst());
+                countOnly(counted, dots, tallies);
             }
         }
         return new Document(document.context(), document.parts(), tallies, document.changes());
@@ -124,8 +123,8 @@ final class LateCopies {
         return amounts;
     }
 
-    private static boolean isReset(Dot dot, String path, List<Tally> tallies) {
-        return tallies.stream().noneMatch(tally -> tally.path().equals(path) && tally.spans(dot));
+    private static boolean isResetIn(CausalContext seen, Dot dot, String path, List<Tally> tallies) {
+        return tallies.stream().noneMatch(tally -> tally.path().equals(path) && tally.keepsIn(seen, dot));
     }
 
     /** Whether a source counts none of the copies that it has, in favour of a further one that is forgotten. */

@@ -220,12 +220,22 @@ record Tally(
         return index < 0 ? null : repeated.amount(index);
     }
 
-    /** Whether an increment with this dot lies in the part of the sum that was neither replaced nor removed. */
+    /**
+     * Orders copies of an increment, with the one that counts so far first. If several were reset, that one must go on
+     * counting, because a client may have read the number between the resets.
+     */
+    static Comparator<Dot> countedFirst(List<Tally> tallies) {
+        return Comparator.comparing(dot -> tallies.stream().anyMatch(tally -> tally.repeatedAmountOf(dot) != null));
+    }
+
+    /** Whether an increment with this dot would be part of the total. */
     boolean spans(Dot dot) {
-        return dot.actor() == actor
-                && dot.counter() >= since
-                && dot.counter() > resetPoint().counter()
-                && dot.counter() <= total.counter();
+        return dot.actor() == actor && dot.counter() >= since && dot.counter() <= total.counter();
+    }
+
+    /** Whether it spans the dot, and no change that {@code seen} covers has replaced or removed that increment. */
+    boolean keepsIn(CausalContext seen, Dot dot) {
+        return spans(dot) && dot.counter() > resetPointIn(seen).counter();
     }
 
     /** Whether this change has replaced increments that still count in another copy of this tally. */
@@ -283,7 +293,7 @@ record Tally(
                         recent.after(gone),
                         gone,
                         resets.subList(reset, resets.size()),
-                        repeated.after(Math.min(resetPoint().counter(), gone)));
+                        repeated.after(Math.min(resetPointIn(seen).counter(), gone)));
     }
 
     private static List<Reset> union(List<Reset> one, List<Reset> other) {

@@ -8,6 +8,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.RetryWindow;
 import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -83,6 +84,20 @@ class LateCopiesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 9})
+    void a_removed_number_stays_away_when_an_earlier_read_is_written_back(long actor) {
+        TestReplica silent = hedge(actor, patch("{\"increment\":{\"/n\":100}}", "hedged"));
+        busy.receive(silent);
+        busy.patch("{\"set\":{\"/z\":0}}");
+        CausalContext read = busy.context();
+        busy.window = TWO_CHANGES;
+        busy.patch("{\"remove\":[\"/n\"]}");
+
+        busy.put("{\"n\":100,\"z\":1}", read);
+        assertThat(busy.read()).isEqualTo("{\"z\":1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 9})
     void fields_that_only_an_uninformed_copy_has_rewritten_stay(long actor) {
         TestReplica silent = new TestReplica(actor, time);
         busy.patch("{\"set\":{\"/a\":1},\"increment\":{\"/n\":100},\"append\":{\"/log\":[1]}}");
@@ -148,6 +163,7 @@ class LateCopiesTest {
         List<TestReplica> replicas =
                 Stream.of(2, 4, 6).map(actor -> new TestReplica(actor, clock)).toList();
         replicas.forEach(replica -> replica.window = window);
+        Map<CausalContext, String> reads = new LinkedHashMap<>();
         for (int step = 0; step < 30; step++) {
             TestReplica replica = replicas.get(random.nextInt(3));
             Action change = patch(randomChange(random, step), "change " + step);
@@ -165,6 +181,10 @@ class LateCopiesTest {
             } else {
                 replica.change(change, CausalContext.EMPTY);
             }
+            reads.put(replica.context(), replica.read());
+            if (window.equals(TWO_CHANGES)) {
+                reads.forEach((context, json) -> assertWriteBackChangesNothing(replica, context, json, seed));
+            }
         }
         replicas.forEach(silent::receive);
         for (TestReplica replica : replicas) {
@@ -172,6 +192,17 @@ class LateCopiesTest {
             assertThat(replica.state).isEqualTo(silent.state);
         }
         return comparable(silent.read());
+    }
+
+    private static void assertWriteBackChangesNothing(TestReplica replica, CausalContext read, String json, int seed) {
+        boolean isRemembered = replica.state.siblings().stream()
+                .allMatch(sibling -> read.covers(DocumentLog.of(sibling).forgotten()));
+        if (isRemembered && replica.context().covers(read) && !json.equals("absent")) {
+            TestReplica writer = new TestReplica(8, new TestReplica.Time());
+            writer.receive(replica);
+            writer.put(json, read);
+            assertThat(comparable(writer.read())).as("seed %d", seed).isEqualTo(comparable(replica.read()));
+        }
     }
 
     private static String randomChange(Random random, int step) {
