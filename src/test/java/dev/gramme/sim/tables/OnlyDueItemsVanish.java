@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Checks that upkeep removes expired items and those of deleted tables, and leaves all others whole. */
 public final class OnlyDueItemsVanish {
     private static final int MAX_READS = 30;
+    /** As in DynamoDB, an item whose time lies more than five years back does not expire. */
+    private static final long MAX_AGE_SECONDS = 5 * 365 * 86_400L;
 
     private final SimCluster cluster;
     private final Collection<TableLife> tables;
@@ -45,6 +47,7 @@ public final class OnlyDueItemsVanish {
     /** @param dueSeconds items that expired before this time must be gone */
     List<String> leftOver(long dueSeconds) {
         List<String> findings = new ArrayList<>();
+        long nowSeconds = readClocks().getMax();
         for (TableLife life : tables) {
             if (!(bucketOf(life) instanceof BucketProperties bucket)) {
                 continue;
@@ -55,7 +58,8 @@ public final class OnlyDueItemsVanish {
             for (TableLife.Session session : life.sessions) {
                 boolean isExpired = life.disabling == TableLife.Progress.NONE
                         && session.renewal == TableLife.Progress.NONE
-                        && session.endsSeconds < dueSeconds;
+                        && session.endsSeconds < dueSeconds
+                        && session.endsSeconds > nowSeconds - MAX_AGE_SECONDS;
                 if ((bucket.isRetired() ? session.wasSettled : isExpired)
                         && read(life, session) != null
                         && !mayHaveReturned(session.key)) {
