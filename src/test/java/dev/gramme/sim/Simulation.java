@@ -236,6 +236,7 @@ public final class Simulation {
         catalogueClients.forEach(CatalogueClient::finish);
         streamed.forEach(StreamedBucket::finish);
         advance(DRAIN_NANOS);
+        faultInjector.ringChanges().awaitRemovals();
         tables.forEach(each -> report(OnlyDueItemsVanish.class, each.awaitUpkeep()));
         BulkDeletion endless = deleter == null ? null : deleter.finish();
         if (endless != null) {

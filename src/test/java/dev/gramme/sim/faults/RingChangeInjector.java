@@ -243,6 +243,16 @@ public final class RingChangeInjector {
         }
     }
 
+    /** Runs the healed cluster until no destroyed member is left in the ring, or for a minute. */
+    public void awaitRemovals() {
+        for (int seconds = 0;
+                seconds < 60 && cluster.pool().destroyed().stream().anyMatch(this::isStillNeeded);
+                seconds++) {
+            removeAllDestroyed();
+            timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
+        }
+    }
+
     /** Returns whether any member still has this node in its ring, or waits for it in a ring change. */
     private boolean isStillNeeded(NodeId id) {
         return isMember(id)
