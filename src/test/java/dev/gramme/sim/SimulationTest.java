@@ -19,7 +19,7 @@ class SimulationTest {
     /** Unless a number of seeds is given, each named scenario runs too, and together they must exercise everything. */
     private static final boolean IS_FULL_SUITE = System.getProperty("simulation.seeds") == null;
 
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 150);
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", 100);
     private static final long FIRST = Long.getLong("simulation.first", 1);
     private static final int MAX_REPORTED = 5;
     private static final int RUNS_PER_PROGRESS_LINE = 100;

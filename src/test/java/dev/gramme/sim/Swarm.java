@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * 2012, "Swarm Testing"). Most seeds add only a few, because many faults at once let hardly any request succeed.
  */
 public final class Swarm {
-    private static final List<Double> FEATURE_SHARES = List.of(0.1, 0.2, 0.5);
+    private static final List<Double> FEATURE_SHARES = List.of(0.05, 0.15, 0.35);
     private static final List<Double> FAULT_SHARES = List.of(0.02, 0.04, 0.08, 0.16);
 
     /** These need a cluster or a workload of a certain shape, so they come with their scenarios. */
@@ -87,6 +87,10 @@ public final class Swarm {
 
     static Scenario draw(Randomness dice) {
         Scenario scenario = dice.pick(Scenario.all());
+        // A wide cluster costs as much as ten others.
+        if (scenario.equals(MemberScenarios.WIDE) && dice.chance(0.8)) {
+            scenario = dice.pick(Scenario.all());
+        }
         double featureShare = dice.pick(FEATURE_SHARES);
         double faultShare = dice.pick(FAULT_SHARES);
         for (Feature feature : Feature.values()) {

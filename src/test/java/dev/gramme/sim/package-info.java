@@ -17,7 +17,7 @@
  *
  * <h2>Running seeds and reading one</h2>
  *
- * <p>{@code SimulationTest} runs every named scenario, and seeds 1 to 150. {@code simulation.first} and
+ * <p>{@code SimulationTest} runs every named scenario, and seeds 1 to 100. {@code simulation.first} and
  * {@code simulation.seeds} choose others. A failed test lists the findings of each seed, and the command that prints
  * every event of that run:
  *

@@ -53,6 +53,7 @@ public final class IndexesEqualTheirValues {
     private final SimCluster cluster;
     private final List<IndexedBucket> buckets;
     private SortedMap<Key, VersionSet> states = new TreeMap<>();
+    private long wallMillis;
 
     public IndexesEqualTheirValues(SimCluster cluster, List<IndexedBucket> buckets) {
         this.cluster = cluster;
@@ -90,6 +91,7 @@ public final class IndexesEqualTheirValues {
 
     private List<String> remaining() {
         states = statesOfFirstOwners();
+        wallMillis = latestMillis();
         List<String> remaining = new ArrayList<>();
         List<SimNode> members = cluster.rings().settled().memberIds().stream()
                 .map(cluster::node)
@@ -126,7 +128,7 @@ public final class IndexesEqualTheirValues {
             if (Entries.isHidden(key.bucket())
                     && !Bucket.isStrong(key)
                     && !isKnown
-                    && !state.unexpired(wallMillis()).values().isEmpty()) {
+                    && !state.unexpired(wallMillis).values().isEmpty()) {
                 remaining.add(key + " is left of a dropped index");
             }
         });
@@ -163,11 +165,11 @@ public final class IndexesEqualTheirValues {
             if (range != null) {
                 int partition = range.firstPartition(cluster.partitions());
                 NodeId owner = cluster.rings().settled().owners(partition).get(replica);
-                KeyPage page = new SimStore(cluster.node(owner)).list(partition, range, 1_000, false, wallMillis());
+                KeyPage page = new SimStore(cluster.node(owner)).list(partition, range, 1_000, false, wallMillis);
                 cursor.listed(page.keys().stream().map(KeyPage.ListedKey::name).toList(), page.last());
             } else if (cursor.next() instanceof FullName entry) {
                 Key key = Key.of(bucket.bucket(), query.valueOf(entry), cluster.partitions());
-                GetOutcome.Read read = new GetOutcome.Read(resolved(bucket, key), wallMillis(), null, 1);
+                GetOutcome.Read read = new GetOutcome.Read(resolved(bucket, key), wallMillis, null, 1);
                 if (!query.mustRead(entry) || query.isStillTrue(entry, key, read, cluster.partitions())) {
                     listed.add(key.fullName());
                 }
@@ -185,7 +187,7 @@ public final class IndexesEqualTheirValues {
         String hidden = Entries.bucketOf(bucket.bucket(), index);
         states.forEach((entry, state) -> {
             if (entry.bucket().equals(hidden)
-                    && !state.unexpired(wallMillis()).values().isEmpty()) {
+                    && !state.unexpired(wallMillis).values().isEmpty()) {
                 Key key = Entries.valueOf(entry, cluster.partitions());
                 if (!Entries.of(key, resolved(bucket, key), List.of(index), cluster.partitions())
                         .containsKey(entry)) {
@@ -201,7 +203,7 @@ public final class IndexesEqualTheirValues {
         states.forEach((key, state) -> {
             if (key.bucket().equals(bucket.bucket())) {
                 for (Version value : DocumentState.resolve(state, bucket.policy())
-                        .unexpired(wallMillis())
+                        .unexpired(wallMillis)
                         .values()) {
                     String text = value.content().value().text();
                     JsonObject order = new JsonObject(text.startsWith("{") ? text : "{}");
@@ -234,7 +236,7 @@ public final class IndexesEqualTheirValues {
     }
 
     /** A value that has expired at any node may be missing, even if the time has gone back since. */
-    private long wallMillis() {
+    private long latestMillis() {
         return cluster.nodes().stream()
                 .mapToLong(node -> node.now().wallMillis())
                 .reduce(cluster.times().reachedMillis(), Math::max);

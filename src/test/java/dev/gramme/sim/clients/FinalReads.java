@@ -12,7 +12,6 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.Read;
@@ -28,6 +27,7 @@ import java.util.TreeSet;
 public final class FinalReads {
     private static final int ROUNDS = 2;
     private static final int TIMEOUT_MILLIS = 2_000;
+    private static final int MAX_PAUSES = 5_000;
     private static final long PAUSE_NANOS = 2 * Timeline.MILLI;
 
     private final SimCluster cluster;
@@ -50,13 +50,11 @@ public final class FinalReads {
             reads.put(key, new ArrayList<>());
         }
         for (int round = 0; round < ROUNDS; round++) {
-            int number = round;
-            long delayNanos = 0;
             for (Key key : keys) {
-                cluster.timeline().after(delayNanos, () -> read(key, number));
-                delayNanos += pauseNanos();
+                read(key, round);
+                advance(PAUSE_NANOS);
             }
-            cluster.timeline().runUntil(cluster.timeline().nowNanos() + delayNanos + 3 * Timeline.SECOND);
+            advance(3 * Timeline.SECOND);
         }
         readDocuments();
         List<FinalState> finalStates = new ArrayList<>();
@@ -71,14 +69,17 @@ public final class FinalReads {
         return finalStates;
     }
 
-    /** Slow reads would otherwise fill short queues, which then rightly refuse the next ones. */
-    private long pauseNanos() {
-        if (!cluster.scenario().has(Feature.TINY_QUEUES)) {
-            return PAUSE_NANOS;
+    /** A tiny queue would rightly refuse a read while others are in flight. */
+    private void awaitRoom(NodeProcess process) {
+        for (int i = 0;
+                i < MAX_PAUSES && cluster.scenario().has(Feature.TINY_QUEUES) && process.requestsInFlight() > 0;
+                i++) {
+            advance(PAUSE_NANOS);
         }
-        return cluster.scenario().has(Fault.HIGH_LATENCY) || cluster.sites().areApart()
-                ? Timeline.SECOND
-                : 25 * PAUSE_NANOS;
+    }
+
+    private void advance(long nanos) {
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + nanos);
     }
 
     /** Reads each document at all nodes. */
@@ -88,10 +89,13 @@ public final class FinalReads {
                 .withR(cluster.rings().settled().owners(0).size())
                 .withTimeoutMillis(TIMEOUT_MILLIS);
         for (Key key : cluster.history().documents().keys()) {
-            cluster.serving().forEach(process -> requests.get(process, key, options, ignored -> {}));
-            cluster.timeline().runUntil(cluster.timeline().nowNanos() + pauseNanos());
+            for (NodeProcess process : cluster.serving()) {
+                awaitRoom(process);
+                requests.get(process, key, options, ignored -> {});
+            }
+            advance(PAUSE_NANOS);
         }
-        cluster.timeline().runUntil(cluster.timeline().nowNanos() + 3 * Timeline.SECOND);
+        advance(3 * Timeline.SECOND);
     }
 
     private void read(Key key, int round) {
@@ -103,6 +107,7 @@ public final class FinalReads {
         if (process == null) {
             return;
         }
+        awaitRoom(process);
         int r = cluster.rings().settled().owners(0).size();
         RequestOptions options = RequestOptions.STRICT.withR(r).withTimeoutMillis(TIMEOUT_MILLIS);
         long invoked = cluster.timeline().nowNanos();
