@@ -126,7 +126,8 @@ public final class ExpiryClient {
     }
 
     private void anywhere(Consumer<NodeProcess> request) {
-        if (cluster.nodes().stream().allMatch(node -> node.buckets().containsKey(Bucket.DOCUMENTS))) {
+        if (!cluster.serving().isEmpty()
+                && cluster.nodes().stream().allMatch(node -> node.buckets().containsKey(Bucket.DOCUMENTS))) {
             request.accept(random.pick(cluster.serving()));
         }
     }
