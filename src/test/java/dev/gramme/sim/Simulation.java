@@ -12,33 +12,10 @@ import dev.gramme.sim.changes.MissedBucketsKeepPromises;
 import dev.gramme.sim.changes.OnlyStrayWritesAreSaved;
 import dev.gramme.sim.changes.StreamedBucket;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
-import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClusterConverges;
-import dev.gramme.sim.checks.IndexesEqualTheirValues;
-import dev.gramme.sim.checks.ItemUpdatesCountOnce;
-import dev.gramme.sim.checks.NoLockIsLeft;
-import dev.gramme.sim.checks.RepeatsChangeNothing;
-import dev.gramme.sim.checks.TransactionsAreSerializable;
 import dev.gramme.sim.checks.history.Checker;
 import dev.gramme.sim.checks.history.DotsAreUnique;
-import dev.gramme.sim.checks.history.ListingsAreComplete;
-import dev.gramme.sim.clients.BankClient;
-import dev.gramme.sim.clients.Batcher;
-import dev.gramme.sim.clients.BulkDeleter;
-import dev.gramme.sim.clients.BusyDocumentClient;
-import dev.gramme.sim.clients.CatalogueClient;
-import dev.gramme.sim.clients.Client;
-import dev.gramme.sim.clients.DocumentClient;
-import dev.gramme.sim.clients.ExpiryClient;
 import dev.gramme.sim.clients.FinalReads;
-import dev.gramme.sim.clients.HedgingClient;
-import dev.gramme.sim.clients.IndexedBucket;
-import dev.gramme.sim.clients.ItemClient;
-import dev.gramme.sim.clients.Lister;
-import dev.gramme.sim.clients.RecordBatcher;
-import dev.gramme.sim.clients.RestClient;
-import dev.gramme.sim.clients.StrongClient;
-import dev.gramme.sim.clients.UndecidedWrites;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.faults.Fault;
@@ -47,20 +24,12 @@ import dev.gramme.sim.faults.ReplicaChanges;
 import dev.gramme.sim.faults.pods.PodsFollowTheirSize;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import dev.gramme.sim.history.Bucket;
-import dev.gramme.sim.history.BulkDeletion;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.PurgedStates;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Tally;
 import dev.gramme.sim.history.Write;
-import dev.gramme.sim.queries.PagesShowEachItemOnce;
-import dev.gramme.sim.queries.QueriedTable;
-import dev.gramme.sim.tables.LocalIndexesAreConsistent;
-import dev.gramme.sim.tables.NamesReachLiveTables;
-import dev.gramme.sim.tables.OnlyDueItemsVanish;
-import dev.gramme.sim.tables.RecreatedTables;
-import dev.gramme.sim.tables.SessionTables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +87,6 @@ public final class Simulation {
     private final long seed;
     private final SimCluster cluster;
     private final FaultInjector faultInjector;
-    private final List<Client> clients = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
 
     private Simulation(long seed, Scenario scenario, Tampering tampering, Trace trace) {
@@ -146,125 +114,40 @@ public final class Simulation {
 
     private void runPhases() {
 
-        cluster.nodes().forEach(SimNode::start);
-        advance(WARM_UP_NANOS);
-        if (cluster.scenario().growsBeforeClientsStart()) {
-            faultInjector.ringChanges().growTo(GROWN_NODES, cluster.random().fork("growth"));
-            advance(GROWTH_NANOS);
-        }
-        setUpBuckets();
+        startCluster();
         List<StreamedBucket> streamed = StreamedBucket.setUp(cluster);
         advance(SETTLE_NANOS);
         awaitCompletePartitions();
-        for (int i = 0; i < cluster.workload().clients(); i++) {
-            Client client = new Client(cluster, i + 1);
-            clients.add(client);
-            client.begin();
-        }
-        Lister lister = new Lister(cluster);
-        Batcher batcher = new Batcher(cluster);
-        RecordBatcher recordBatcher = new RecordBatcher(cluster);
-        if (cluster.scenario().has(Feature.LISTINGS) || cluster.scenario().has(Feature.RECORDS)) {
-            lister.begin();
-        }
-        if (cluster.scenario().has(Feature.LISTINGS)) {
-            batcher.begin();
-        }
-        if (cluster.scenario().has(Feature.RECORDS)) {
-            recordBatcher.begin();
-        }
-        UndecidedWrites undecided = new UndecidedWrites(cluster);
-        undecided.begin();
-        Optional<QueriedTable> queried = QueriedTable.of(cluster);
-        queried.ifPresent(QueriedTable::begin);
-        BulkDeleter deleter = cluster.bulkDeleter();
-        if (deleter != null) {
-            deleter.begin();
-        }
-        List<RestClient> restClients = RestClient.of(cluster);
-        restClients.forEach(RestClient::begin);
-        List<DocumentClient> documentClients = DocumentClient.of(cluster);
-        documentClients.forEach(DocumentClient::begin);
-        ExpiryClient.begin(cluster);
-        HedgingClient.begin(cluster);
-        BusyDocumentClient.begin(cluster);
-        List<StrongClient> strongClients = StrongClient.of(cluster);
-        strongClients.forEach(StrongClient::begin);
-        List<ItemClient> itemClients = ItemClient.of(cluster);
-        itemClients.forEach(ItemClient::begin);
-        BankClient bank = new BankClient(cluster);
-        bank.begin();
-        List<IndexedBucket> indexed = IndexedBucket.of(cluster);
-        indexed.forEach(IndexedBucket::begin);
-        LocalIndexesAreConsistent localIndexes = new LocalIndexesAreConsistent(cluster);
-        localIndexes.begin(indexed);
-        NamesReachLiveTables tableNames = new NamesReachLiveTables(cluster);
-        List<SessionTables> tables = SessionTables.of(cluster, tableNames);
-        tables.forEach(SessionTables::begin);
-        List<CatalogueClient> catalogueClients = CatalogueClient.of(cluster);
-        catalogueClients.forEach(CatalogueClient::begin);
-        streamed.forEach(StreamedBucket::begin);
+        Traffic traffic = new Traffic(cluster, streamed, this::report);
+        traffic.begin();
         ReplicaChanges replicaChanges = new ReplicaChanges(cluster, faultInjector.ringChanges());
         replicaChanges.begin();
         faultInjector.disturbMessages();
         cluster.statefulSet().ifPresent(SimStatefulSet::runInterruptions);
         Optional<MissedBucketsKeepPromises> missedBuckets = MissedBuckets.run(cluster);
         Optional<OnlyStrayWritesAreSaved> strayWrites = EmptiedBucket.begin(cluster);
-        RecreatedTables recreatedTables = new RecreatedTables(cluster, tableNames);
-        recreatedTables.begin();
+        traffic.beginRecreatingTables();
         faultInjector.begin();
         advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
         faultInjector.heal();
         report(ClusterConverges.class, replicaChanges.finish());
         cluster.statefulSet().ifPresent(set -> report(PodsFollowTheirSize.class, set.settleAndCheck()));
         advance(SETTLE_NANOS);
-        clients.forEach(Client::finish);
-        lister.finish();
-        undecided.finish();
-        queried.ifPresent(QueriedTable::finish);
-        batcher.finish();
-        recordBatcher.finish();
-        restClients.forEach(RestClient::finish);
-        documentClients.forEach(DocumentClient::finish);
-        strongClients.forEach(StrongClient::finish);
-        itemClients.forEach(ItemClient::finish);
-        bank.finish();
-        tables.forEach(SessionTables::finish);
-        recreatedTables.finish();
-        indexed.forEach(IndexedBucket::finish);
-        localIndexes.finish();
-        catalogueClients.forEach(CatalogueClient::finish);
-        streamed.forEach(StreamedBucket::finish);
+        traffic.finish();
         advance(DRAIN_NANOS);
         faultInjector.ringChanges().awaitRemovals();
-        tables.forEach(each -> report(OnlyDueItemsVanish.class, each.awaitUpkeep()));
-        BulkDeletion endless = deleter == null ? null : deleter.finish();
-        if (endless != null) {
-            report(ClusterConverges.class, List.of("without faults, " + endless + " does not end"));
-        }
+        traffic.awaitBackgroundWork();
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
         streamed.forEach(bucket -> report(StreamsShowEveryChange.class, bucket.check()));
         strayWrites.ifPresent(checker -> report(OnlyStrayWritesAreSaved.class, checker.check()));
-        report(NamesReachLiveTables.class, tableNames.findings());
+
         missedBuckets.ifPresent(checker -> report(MissedBucketsKeepPromises.class, checker.check()));
-        report(NoLockIsLeft.class, NoLockIsLeft.await(cluster));
-        report(TransactionsAreSerializable.class, bank.auditAndCheck());
-        report(LocalIndexesAreConsistent.class, localIndexes.violations());
-        report(IndexesEqualTheirValues.class, new IndexesEqualTheirValues(cluster, indexed).await());
-        catalogueClients.forEach(client -> report(CatalogueKeepsChanges.class, client.settleAndCheck()));
-        tables.forEach(each -> report(OnlyDueItemsVanish.class, each.lostItems()));
+        traffic.checkFeatures();
         cluster.ringChangeRules().ringSettled();
         cluster.rollbacks().converged();
         cluster.separation().checkOneId(cluster);
         cluster.readability().hintsDelivered();
-        report(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));
-        queried.ifPresent(table -> report(PagesShowEachItemOnce.class, table.violations()));
-        String unlisted = lister.listsBuckets() ? lister.listAll() : null;
-        if (unlisted != null) {
-            report(ListingsAreComplete.class, List.of(unlisted));
-        }
-        report(ItemUpdatesCountOnce.class, cluster.itemUpdates().check(cluster));
-        StrongClient.readAll(cluster);
+        traffic.checkByRequests();
         check(new FinalReads(cluster).read());
     }
 
@@ -276,6 +159,16 @@ public final class Simulation {
         for (int i = 0; i < MAX_REBUILD_SECONDS && !cluster.isFullyReplicated(); i++) {
             advance(Timeline.SECOND);
         }
+    }
+
+    private void startCluster() {
+        cluster.nodes().forEach(SimNode::start);
+        advance(WARM_UP_NANOS);
+        if (cluster.scenario().growsBeforeClientsStart()) {
+            faultInjector.ringChanges().growTo(GROWN_NODES, cluster.random().fork("growth"));
+            advance(GROWTH_NANOS);
+        }
+        setUpBuckets();
     }
 
     private void setUpBuckets() {
