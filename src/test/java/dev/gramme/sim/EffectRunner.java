@@ -223,7 +223,10 @@ final class EffectRunner {
         if (persist.mutations().stream().anyMatch(Mutation.QuarantinePartition.class::isInstance)) {
             cluster.history()
                     .losses()
-                    .recordQuarantine(node.id(), cluster.timeline().nowNanos());
+                    .recordQuarantine(
+                            node.id(),
+                            process.startedNanos(),
+                            cluster.timeline().nowNanos());
         }
         boolean accepted = node.disk()
                 .append(

@@ -218,6 +218,10 @@ public final class NodeProcess {
         ended = true;
     }
 
+    long startedNanos() {
+        return startedNanos;
+    }
+
     public NodeId node() {
         return node.id();
     }

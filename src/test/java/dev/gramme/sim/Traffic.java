@@ -122,7 +122,7 @@ final class Traffic {
         streamed.forEach(StreamedBucket::begin);
     }
 
-    /** Comes after the scripted faults, because it cuts members off. */
+    /** Comes after the scripted faults, because it withholds changes of buckets too. */
     void beginRecreatingTables() {
         recreatedTables.begin();
     }

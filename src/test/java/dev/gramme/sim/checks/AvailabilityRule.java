@@ -36,10 +36,7 @@ public record AvailabilityRule(SimCluster cluster) {
      *     complete ones
      */
     public boolean mustSucceed(NodeId asked, Key key, int quorum, boolean strict, boolean writing, long invokedNanos) {
-        if (cluster.undisturbedSinceNanos() + DETECTION_NANOS + farNanos() > invokedNanos
-                || cluster.scenario().has(Feature.TINY_QUEUES)
-                || cluster.nodes().stream().anyMatch(n -> n.disk().isSlow())
-                || !isNetworkReliable()) {
+        if (cluster.undisturbedSinceNanos() + DETECTION_NANOS + farNanos() > invokedNanos || !isUnhindered()) {
             return false;
         }
         SortedSet<NodeId> connected = connectedTo(asked);
@@ -91,6 +88,13 @@ public record AvailabilityRule(SimCluster cluster) {
     /** The failure detector waits longer for each probe if zones are far apart. */
     private long farNanos() {
         return 10 * cluster.sites().roundTripMillis() * Timeline.MILLI;
+    }
+
+    /** Whether no queue, disk or link can make a request late or refuse it. */
+    boolean isUnhindered() {
+        return !cluster.scenario().has(Feature.TINY_QUEUES)
+                && cluster.nodes().stream().noneMatch(node -> node.disk().isSlow())
+                && isNetworkReliable();
     }
 
     boolean isNetworkReliable() {

@@ -63,7 +63,7 @@ public final class SitesWaitForNoOther extends LiveChecker {
         int partition = cluster.partitionOf(key);
         List<NodeId> owners = cluster.sites().near(asked.node(), ring.owners(partition));
         return cluster.nodesUndisturbedSinceNanos() + AvailabilityRule.DETECTION_NANOS <= invoked
-                && cluster.availability().isNetworkReliable()
+                && cluster.availability().isUnhindered()
                 && ring.members().containsKey(asked.node())
                 && owners.size() > 1
                 && cluster.sites().near(asked.node(), ring.memberIds()).stream()
@@ -75,6 +75,9 @@ public final class SitesWaitForNoOther extends LiveChecker {
     private static boolean isSettledOn(Ring ring, SimNode node) {
         NodeProcess process = node.process();
         return node.isWorking()
+                && !node.disk().isKnownFull()
+                && !node.disk().isFull()
+                && !node.disk().readErrors().isAny()
                 && process != null
                 && process.topology().target() == null
                 && process.topology().settled().version() == ring.version();

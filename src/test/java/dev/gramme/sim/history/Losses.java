@@ -32,7 +32,8 @@ public final class Losses {
         REMOVED
     }
 
-    private record Loss(NodeId node, Kind kind, long atNanos) {}
+    /** @param keepsOwnNanos the versions that the node itself has minted since this time are not lost */
+    private record Loss(NodeId node, Kind kind, long atNanos, long keepsOwnNanos) {}
 
     private record LostVotes(Predicate<Key> keys, long atNanos) {}
 
@@ -54,7 +55,7 @@ public final class Losses {
     }
 
     public void record(NodeId node, Kind kind, long nowNanos) {
-        losses.add(new Loss(node, kind, nowNanos));
+        losses.add(new Loss(node, kind, nowNanos, Long.MAX_VALUE));
         if ((replicas == 1 && anyDiskLost()) || 2 * nodesWith(Kind.REMOVED, 0, nowNanos) > replicas) {
             recordLostVotes(key -> true, nowNanos);
         }
@@ -87,12 +88,20 @@ public final class Losses {
      * Records that a node quarantines a partition. If it has missed a purge because its disk was lost, that loss
      * extends to the copies which it has received since.
      */
-    public void recordQuarantine(NodeId node, long nowNanos) {
+    public void recordQuarantine(NodeId node, long startedNanos, long nowNanos) {
         losses.reversed().stream()
                 .filter(event ->
                         event.node.equals(node) && (event.kind == Kind.SILENT || event.kind == Kind.WIPED_DISK))
                 .findFirst()
-                .ifPresent(event -> record(node, event.kind, nowNanos));
+                .ifPresent(event -> losses.add(new Loss(node, event.kind, nowNanos, startedNanos)));
+    }
+
+    /** Whether the only losses since a version was minted are quarantines at its own node, which must keep it. */
+    public boolean spare(NodeId minter, long mintedNanos) {
+        return losses.stream()
+                .filter(loss ->
+                        loss.atNanos >= mintedNanos && (loss.kind != Kind.UNFORCED_WRITES || maxUnforcedNanos > 0))
+                .allMatch(loss -> loss.node.equals(minter) && loss.keepsOwnNanos <= mintedNanos);
     }
 
     private int crashesBeforeSync(long invokedNanos, long answeredNanos) {

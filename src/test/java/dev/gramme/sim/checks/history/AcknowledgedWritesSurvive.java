@@ -96,6 +96,10 @@ public final class AcknowledgedWritesSurvive implements Checker {
     }
 
     private static @Nullable Excuse excuse(Write.Attempt attempt, History history) {
-        return history.losses().excuseForLosing(attempt.w(), attempt.invokedNanos(), attempt.answeredNanos());
+        boolean isSpared = attempt.outcome() instanceof PutOutcome.Written written
+                && history.losses().spare(written.coordinator(), attempt.invokedNanos());
+        return isSpared
+                ? null
+                : history.losses().excuseForLosing(attempt.w(), attempt.invokedNanos(), attempt.answeredNanos());
     }
 }
