@@ -20,6 +20,7 @@ import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Shard;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
@@ -53,6 +54,8 @@ public final class StreamsShowEveryChange {
 
     /** Nodes may serve a lost head for some seconds, but then a reader that begins again must get through. */
     private static final int MAX_REFUSALS = 20;
+
+    private static final int MAX_READS = 50;
 
     private record Acknowledged(Dot dot, Bytes name, boolean isStrict, boolean isDelete, long sentNanos, long nanos) {}
 
@@ -215,17 +218,33 @@ public final class StreamsShowEveryChange {
         return findings;
     }
 
-    private List<String> differences() {
+    /** Reads every key. Short queues get one read at a time, and may still refuse it. */
+    private Map<Key, GetOutcome> readBucket() {
         Map<Key, GetOutcome> bucket = new HashMap<>();
+        long deadlineNanos = cluster.timeline().nowNanos() + 3 * LIMIT_NANOS;
         int majority = cluster.rings().settled().owners(0).size() / 2 + 1;
         for (Key key : writes.keySet()) {
             GetCommand get = new GetCommand(key, RequestOptions.STRICT.withR(majority));
-            cluster.serving().getFirst().get(get, outcome -> bucket.put(key, outcome));
-            advance(10 * Timeline.MILLI);
+            for (int attempt = 0;
+                    attempt == 0 || (attempt < MAX_READS && bucket.get(key) instanceof GetOutcome.Failed);
+                    attempt++) {
+                bucket.remove(key);
+                cluster.serving().getFirst().get(get, outcome -> bucket.put(key, outcome));
+                do {
+                    advance(10 * Timeline.MILLI);
+                } while (cluster.scenario().has(Feature.TINY_QUEUES)
+                        && !bucket.containsKey(key)
+                        && cluster.timeline().nowNanos() < deadlineNanos);
+            }
         }
         for (int seconds = 0; seconds == 0 || (seconds < 6 && bucket.size() < writes.size()); seconds++) {
             advance(Timeline.SECOND);
         }
+        return bucket;
+    }
+
+    private List<String> differences() {
+        Map<Key, GetOutcome> bucket = readBucket();
         List<String> differences = new ArrayList<>();
         if (closed.size() != shardsToClose) {
             differences.add(closed.size() + " shards are closed, instead of " + shardsToClose);
