@@ -67,7 +67,9 @@ public final class SitesWaitForNoOther extends LiveChecker {
                 && ring.members().containsKey(asked.node())
                 && owners.size() > 1
                 && cluster.sites().near(asked.node(), ring.memberIds()).stream()
-                        .allMatch(member -> isSettledOn(ring, cluster.node(member)))
+                        .allMatch(member -> isSettledOn(ring, cluster.node(member))
+                                && cluster.network().isConnected(asked.node(), member)
+                                && cluster.network().isConnected(member, asked.node()))
                 && owners.stream()
                         .noneMatch(owner -> cluster.node(owner).wasIncompleteSince(partition, invoked - AVOIDED_NANOS));
     }
