@@ -204,7 +204,7 @@ public final class VersionLedger {
                         entry.getKey().actor(), version.version().dot().actor()))
                 .anyMatch(entry -> {
                     long at = entry.getValue().atNanos;
-                    return at < fromNanos ? at == lastNanos : at <= toNanos && toldAt(version.node(), at);
+                    return (at < fromNanos ? at == lastNanos : at <= toNanos) && toldAt(version.node(), at);
                 });
     }
 
