@@ -1,6 +1,7 @@
 package dev.gramme.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.protocol.core.MetricEvent;
@@ -48,15 +49,14 @@ class SimulationTest {
                 .filter(verdict -> !verdict.findings().isEmpty())
                 .map(Simulation.Verdict::report)
                 .toList();
-        assertTrue(
-                failures.isEmpty(),
-                () -> failures.size() + " of " + verdicts.size() + " runs broke a promise.\n"
-                        + String.join("\n", failures.subList(0, Math.min(MAX_REPORTED, failures.size()))));
-        if (IS_FULL_SUITE) {
-            assertThat(neverExercised(verdicts, tally))
-                    .as("change the simulator until some run exercises these")
-                    .isEmpty();
-        }
+        assertAll(
+                () -> assertTrue(
+                        failures.isEmpty(),
+                        () -> failures.size() + " of " + verdicts.size() + " runs broke a promise.\n"
+                                + String.join("\n", failures.subList(0, Math.min(MAX_REPORTED, failures.size())))),
+                () -> assertThat(IS_FULL_SUITE ? neverExercised(verdicts, tally) : Set.of())
+                        .as("change the simulator until some run exercises these")
+                        .isEmpty());
     }
 
     private static Scenario scenarioOf(long seed) {
