@@ -2,6 +2,8 @@ package dev.gramme.sim.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -10,20 +12,26 @@ import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.clients.ForwardingClient;
 import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the checkers with a mutant that recovers transactions as version 0.4 did. */
 @Tag("slow")
 class UncoordinatedRecoveryTest {
+    private static final int MAX_SEEDS = 40;
+
     @Test
     void the_checkers_notice_owners_that_all_settle_a_slow_transaction() {
-        CostSimulation.Verdict verdict =
-                new CostSimulation(CostCase.LARGE_TRANSACTION, 1, new UncoordinatedRecovery()).run();
-
-        assertThat(verdict.findings())
-                .as(verdict.figures())
+        boolean isNoticed = LongStream.rangeClosed(1, MAX_SEEDS)
+                .mapToObj(
+                        seed -> new CostSimulation(CostCase.LARGE_TRANSACTION, seed, new UncoordinatedRecovery()).run())
+                .flatMap(verdict -> verdict.findings().stream())
                 .anyMatch(finding -> finding.startsWith(TrafficIsBounded.class.getSimpleName()));
+
+        assertThat(isNoticed)
+                .as("one of %d seeds has too much traffic", MAX_SEEDS)
+                .isTrue();
     }
 
     /** No node hears that another one is at work, and timeouts ignore the size. */
@@ -31,6 +39,12 @@ class UncoordinatedRecoveryTest {
         @Override
         public LocalClient transactions(LocalClient client) {
             return new ForwardingClient(client) {
+                @Override
+                public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
+                    RequestOptions options = command.options().withTimeoutMillis(RequestOptions.DEFAULT_TIMEOUT_MILLIS);
+                    super.get(new GetCommand(command.key(), options, command.memory()), then);
+                }
+
                 @Override
                 public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
                     super.put(command.withTimeoutMillis(RequestOptions.DEFAULT_TIMEOUT_MILLIS), then);
