@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.sim.checks.history.StrongKeysAreLinearizable;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Tally;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ class SimulationTest {
         missing.addAll(List.of(MetricEvent.values()));
         missing.removeAll(WITH_OWN_TESTS);
         for (Simulation.Verdict verdict : verdicts) {
-            if (verdict.acknowledgedWrites() > 0) {
+            if (verdict.acknowledgedWrites() > 0 || verdict.tally().judgedBy(StrongKeysAreLinearizable.class) > 0) {
                 missing.remove(verdict.scenario());
                 missing.removeAll(verdict.faults());
                 missing.removeAll(verdict.rareCases().keySet());

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Injects the chosen faults into a cluster, each again and again, until {@link #heal} ends them all. */
 public final class FaultInjector {
@@ -122,7 +123,10 @@ public final class FaultInjector {
             } else if (fault == Fault.RETURN_AFTER_REMOVAL) {
                 new ReturningMembers(cluster, () -> healed).begin(dice);
             } else if (fault != Fault.CLEAN_RESTART || !faults.contains(Fault.CUT_SITE)) {
-                injected.remove(fault);
+                if (fault != Fault.INTERRUPT_SCALING && fault != Fault.MISS_NEW_BUCKETS) {
+                    // Those two scripts have run already. The others count from their first episode.
+                    injected.remove(fault);
+                }
                 repeat(fault, dice);
             }
         }
@@ -271,7 +275,11 @@ public final class FaultInjector {
                     applyFor(nanos, node::wipeDisk, node::start);
                 }
             }
-            case LOSE_HINTS -> ifFirstLoss(() -> applyFor(nanos, node::loseHints, node::start));
+            case LOSE_HINTS ->
+                Stream.concat(Stream.of(node), cluster.nodes().stream())
+                        .filter(holder -> holder.disk().durable().hintCount() > 0)
+                        .findFirst()
+                        .ifPresent(holder -> ifFirstLoss(() -> applyFor(nanos, holder::loseHints, holder::start)));
             case ROLL_BACK_DISK ->
                 ifFirstLoss(() -> {
                     node.snapshotDisk();
