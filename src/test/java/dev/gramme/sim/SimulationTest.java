@@ -86,7 +86,7 @@ class SimulationTest {
         for (Simulation.Verdict verdict : verdicts) {
             if (verdict.acknowledgedWrites() > 0 || verdict.tally().judgedBy(StrongKeysAreLinearizable.class) > 0) {
                 missing.remove(verdict.scenario());
-                missing.removeAll(verdict.faults());
+                verdict.faults().forEach(missing::remove);
                 missing.removeAll(verdict.rareCases().keySet());
                 missing.removeAll(verdict.metricEvents().keySet());
             }
