@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Implements {@code --watch} for {@code commit} and {@code status}: polls the cluster's status, and shows the progress
- * of a ring change until it is complete or withdrawn. On a terminal the lines are redrawn in place; elsewhere each step
- * is printed.
+ * of a ring change until it is complete or withdrawn. On a terminal the lines are redrawn in place; elsewhere
+ * {@link ChangeLog} chooses a few.
  */
 final class ChangeWatch {
     private static final int POLL_MILLIS = 500;
@@ -30,6 +30,7 @@ final class ChangeWatch {
     private final Output output;
     private final long target;
     private final boolean terminal = System.console() != null && !"dumb".equals(System.getenv("TERM"));
+    private final ChangeLog log = new ChangeLog();
     private int linesDrawn;
     private String shown = "";
 
@@ -46,8 +47,10 @@ final class ChangeWatch {
         while (true) {
             ClusterStatus status = restClient.get(StatusCommand.PATH, ClusterStatus.class);
             RingChange change = status.change();
-            if (change != null) {
+            if (change != null && terminal) {
                 draw(lines(change, status.waitingFor()));
+            } else if (change != null) {
+                log.next(change, status.waitingFor()).forEach(output.remarks()::println);
             }
             if (status.ring().version() >= target) {
                 output.print(status, "done: " + StatusText.ring(status) + "\n" + status.standing() + "\n");
@@ -104,14 +107,11 @@ final class ChangeWatch {
             return;
         }
         shown = text;
-        if (terminal) {
-            StringBuilder out = new StringBuilder(linesDrawn == 0 ? "" : "\u001b[" + linesDrawn + "A\u001b[J");
-            lines.forEach(line -> out.append(line).append('\n'));
-            output.remarks().print(out);
-            output.remarks().flush();
-            linesDrawn = lines.size();
-        } else if (!lines.isEmpty()) {
-            output.remarks().println(text);
-        }
+
+        StringBuilder out = new StringBuilder(linesDrawn == 0 ? "" : "\u001b[" + linesDrawn + "A\u001b[J");
+        lines.forEach(line -> out.append(line).append('\n'));
+        output.remarks().print(out);
+        output.remarks().flush();
+        linesDrawn = lines.size();
     }
 }

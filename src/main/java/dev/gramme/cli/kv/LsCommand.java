@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         name = "ls",
         description = {
             "List the keys of a bucket, one per line. Without a bucket, list the buckets with their approximate size.",
-            "Keys are listed partition by partition, and are sorted only within each partition. Control characters are"
+            "Up to 10,000 keys are sorted by their bytes; more are listed partition by partition. Control characters are"
                     + " shown as escapes; --json prints every key exactly.",
             "A record is shown as its key, a tab and its sort key. With a KEY, list the sort keys of its records in"
                     + " byte order.",
@@ -78,6 +78,9 @@ public final class LsCommand extends Subcommand {
 
     @Option(names = "--reverse", description = "List records or index results in descending order.")
     private boolean reverse;
+
+    @Option(names = "--unsorted", description = "Print a bucket's keys as they arrive, and read no more than --limit.")
+    private boolean unsorted;
 
     @Option(names = "--limit", paramLabel = "NUMBER", description = "List at most this many keys or records.")
     private @Nullable Long limit;
@@ -128,7 +131,7 @@ public final class LsCommand extends Subcommand {
         if (reverse) {
             query.add("reverse=true");
         }
-        if (limit != null) {
+        if (limit != null && !sortsKeys()) {
             query.add("limit=" + Math.min(limit, PAGE));
         }
         if (strict) {
@@ -140,28 +143,42 @@ public final class LsCommand extends Subcommand {
         return (key == null ? "/v1/kv/" + RestPaths.encodeBucket(name) : RangeFlags.path(name, key)) + query;
     }
 
+    /** Records and the results of an index arrive in their order. */
+    private boolean sortsKeys() {
+        return key == null && index == null && !unsorted;
+    }
+
     private void list(String firstPage, long most) {
         // On a terminal, the keys themselves show the progress.
         ProgressLine progress = System.console() == null ? new ProgressLine() : null;
-        long listed = 0;
-        for (String path = firstPage; path != null && listed < most; ) {
-            KeyList page = restClient.get(path, KeyList.class);
-            List<KeyList.ListedKey> entries = Objects.requireNonNullElse(page.keys(), List.of());
-            StringBuilder lines = new StringBuilder();
-            for (KeyList.ListedKey entry : entries.subList(0, (int) Math.min(entries.size(), most - listed))) {
-                lines.append(json ? Json.tree(entry).toString() : text(entry)).append('\n');
-                listed++;
+        KeySorter sorter = new KeySorter(sortsKeys());
+        long read = 0;
+        long printed = 0;
+        try {
+            // An error means that the reader, such as head, has seen enough.
+            for (String path = firstPage; path != null && printed < most && !System.out.checkError(); ) {
+                KeyList page = restClient.get(path, KeyList.class);
+                List<KeyList.ListedKey> entries = Objects.requireNonNullElse(page.keys(), List.of());
+                path = page.next();
+                read += entries.size();
+                printed += print(sorter.add(entries), most - printed);
+                if (progress != null) {
+                    progress.show(String.format(Locale.ROOT, "%,d %s so far", read, key == null ? "keys" : "records"));
+                }
             }
-            System.out.print(lines);
-            if (System.out.checkError()) {
-                // The reader, such as head, has seen enough.
-                return;
-            }
-            if (progress != null) {
-                progress.show(String.format(Locale.ROOT, "%,d %s so far", listed, key == null ? "keys" : "records"));
-            }
-            path = page.next();
+        } finally {
+            print(sorter.release(), most - printed);
         }
+    }
+
+    private long print(List<KeyList.ListedKey> entries, long most) {
+        StringBuilder lines = new StringBuilder();
+        entries.stream()
+                .limit(most)
+                .forEach(entry -> lines.append(json ? Json.tree(entry).toString() : text(entry))
+                        .append('\n'));
+        System.out.print(lines);
+        return Math.min(entries.size(), most);
     }
 
     private String text(KeyList.ListedKey entry) {

@@ -70,4 +70,43 @@ class LsCommandTest {
         assertEquals(4, run.status());
         assertTrue(run.err().contains("It is unavailable"), run.err());
     }
+
+    @Test
+    void keys_and_their_records_are_sorted_by_their_bytes_across_pages() {
+        node.answering(asked -> Reply.json((asked.uri().endsWith("x")
+                        ? "{'keys':[{'key':'a','sort':'1'},{'key':'a'},{'key':'\\uFF21'},{'key':'B'}]}"
+                        : "{'keys':[{'keyBase64':'/w=='},{'key':'\\uD83D\\uDE00'},{'key':'a!'}],'next':'/v1/kv/b?cursor=x'}")
+                .replace('\'', '"')));
+
+        assertEquals(
+                "B\na\na\t1\na!\nＡ\n😀\n/w== (base64)\n",
+                Terminal.run("ls", "b", "--url", node.url()).out());
+        assertEquals(
+                "B\n",
+                Terminal.run("ls", "b", "--limit", "1", "--url", node.url()).out());
+        assertEquals(
+                "/w== (base64)\n",
+                Terminal.run("ls", "b", "--limit", "1", "--unsorted", "--url", node.url())
+                        .out());
+    }
+
+    @Test
+    void a_large_bucket_is_not_sorted_and_ls_says_so() {
+        node.answering(Reply.json(
+                "{\"keys\":[" + "{\"key\":\"z\"},".repeat(999) + "{\"key\":\"a\"}],\"next\":\"/v1/kv/b?cursor=x\"}"));
+
+        Terminal.Run run = Terminal.run("ls", "b", "--limit", "12000", "--url", node.url());
+
+        assertEquals(("z\n".repeat(999) + "a\n").repeat(12), run.out());
+        assertTrue(run.err().contains("not sorted, because there are more than 10,000"), run.err());
+    }
+
+    @Test
+    void the_keys_before_a_failure_are_printed() {
+        node.answering(asked -> asked.uri().endsWith("x")
+                ? Reply.problem(400, "bad-parameter", "failed")
+                : Reply.json("{\"keys\":[{\"key\":\"a\"}],\"next\":\"/v1/kv/b?cursor=x\"}"));
+
+        assertEquals("a\n", Terminal.run("ls", "b", "--url", node.url()).out());
+    }
 }
