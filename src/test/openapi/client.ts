@@ -93,6 +93,10 @@ export async function useAll(baseUrl: string): Promise<string> {
   const owners: string[] | undefined = ring.data?.owners[0];
   await client.GET("/v1/ring");
   await client.GET("/v1/ring/node");
+  await client.GET("/v1/whoami");
+  await client.GET("/v1/cluster/history");
+  await client.GET("/v1/cluster/upkeep");
+  await client.GET("/v1/cluster/settings");
   const load = await client.GET("/v1/cluster/load");
   const requests: number | undefined = load.data?.nodes[0]?.report?.allRequests;
   check(requests === 10, "load");

@@ -783,6 +783,7 @@ paths:
       description: Returns the buckets that have keys, or properties of their own, in order of name. The numbers are estimates.
       parameters:
         - {name: after, in: query, schema: {type: string}, description: "Lists only buckets that follow this one."}
+        - {name: prefix, in: query, schema: {type: string}, description: "Lists only buckets whose names begin with this. An access key needs `read` only for those."}
       responses:
         "200":
           description: A page of buckets.
@@ -991,6 +992,49 @@ paths:
                       freeBytes: 81604378624
                       diskBytes: 107374182400
                   - node: n2
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/cluster/history:
+    get:
+      tags: [cluster]
+      operationId: history
+      summary: Show the last hour
+      description: |
+        The measures are `requestsPerSecond`, `errorsPerSecond`, `p50Millis`, `p99Millis`, `p999Millis`, `fsyncMillis`, `diskUsedPercent`,
+        `writtenBytesPerSecond`, `hints`, `backgroundBytesPerSecond`, `repairedKeysPerSecond` and `repairsLeft`.
+      responses:
+        "200":
+          description: Each node's load, and the restarts, ring changes and warnings of the doctor.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ClusterHistory"}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/cluster/upkeep:
+    get:
+      tags: [cluster]
+      operationId: upkeep
+      summary: Show the age of the last backup, and when certificates expire
+      description: |
+        The node collects reports from all members for up to two seconds.
+      responses:
+        "200":
+          description: The last complete backup, and the certificates in use.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Upkeep"}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/cluster/settings:
+    get:
+      tags: [cluster]
+      operationId: settings
+      summary: Show the settings of each node
+      description: |
+        Needs the permission `admin`.
+      responses:
+        "200":
+          description: All settings, including the defaults.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ClusterSettings"}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/cluster/top:
     get:
@@ -1503,6 +1547,20 @@ paths:
         "200": {description: The key and its new secret., content: {application/json: {schema: {$ref: "#/components/schemas/AccessKey"}}}}
         "400": {$ref: "#/components/responses/bad"}
         "409": {$ref: "#/components/responses/refused"}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/whoami:
+    get:
+      tags: [access]
+      operationId: whoami
+      summary: Show the sender's own permissions
+      description: |
+        Any access key may ask. A request without credentials gets 401, but no line in the audit log.
+      responses:
+        "200":
+          description: The name of the access key, and what it allows.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Identity"}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/audit:
     get:

@@ -18,7 +18,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +48,7 @@ public class AuditLog implements MeterBinder {
     private final RefusalBudget ofStrangers = new RefusalBudget(System.nanoTime());
 
     private final ArrayDeque<AuditEntries.Entry> latest = new ArrayDeque<>();
-    private final RestoreLines restoreLines = new RestoreLines();
+    private final RepeatedSteps steps = new RepeatedSteps();
     private final LongAdder refusedCredentials = new LongAdder();
     private final LongAdder refusedPermissions = new LongAdder();
 
@@ -73,7 +72,7 @@ public class AuditLog implements MeterBinder {
         http.addEndHandler(ended -> {
             // A response has the status 200 until it gets another one.
             int status = http.response().headWritten() ? http.response().getStatusCode() : UNANSWERED;
-            if (!restoreLines.isRepeated(http, status)) {
+            if (!steps.isRepeated(sender(http), http.normalizedPath(), status, System.nanoTime())) {
                 write(http, line(http, status));
             }
         });
@@ -188,26 +187,9 @@ public class AuditLog implements MeterBinder {
         return address == null ? null : address.toString();
     }
 
-    /** A restore sends thousands of pages. Only the first one of a client gets a line, and those that fail. */
-    private static final class RestoreLines {
-        private static final String PATH = "/v1/restore";
-        private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-        private String lastWho = "";
-        private long lastNanos = System.nanoTime() - PAUSE_NANOS;
-
-        synchronized boolean isRepeated(RoutingContext http, int status) {
-            if (status != 200 || !http.normalizedPath().equals(PATH)) {
-                return false;
-            }
-            Client client = Client.of(http);
-            SocketAddress address = http.request().remoteAddress();
-            String who = (client == null ? "" : client.name()) + "@" + (address == null ? "" : address.host());
-            long nowNanos = System.nanoTime();
-            boolean repeated = who.equals(lastWho) && nowNanos - lastNanos < PAUSE_NANOS;
-            lastWho = who;
-            lastNanos = nowNanos;
-            return repeated;
-        }
+    private static String sender(RoutingContext http) {
+        Client client = Client.of(http);
+        SocketAddress address = http.request().remoteAddress();
+        return (client == null ? "" : client.name()) + "@" + (address == null ? "" : address.host());
     }
 }

@@ -5,11 +5,14 @@ import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.follow.ProcessStage;
 import dev.gramme.protocol.controlplane.follow.StopWait;
+import dev.gramme.runtime.beans.Doctor;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.doctor.LocalDetails;
+import dev.gramme.runtime.doctor.LocalUpkeep;
 import dev.gramme.runtime.follow.FollowLoop;
+import dev.gramme.runtime.history.HistoryRecorder;
 import dev.gramme.runtime.log.RecentLog;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -25,6 +28,7 @@ import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.enterprise.event.Observes;
+import jakarta.enterprise.inject.Instance;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -56,6 +60,8 @@ public class GrammeNode implements LocalNode {
     private final RecentLog recentLog = new RecentLog();
 
     private final Event<FollowedChange> followedChanges;
+    private final Instance<Doctor> doctor;
+    private volatile @Nullable HistoryRecorder history;
     private volatile boolean isStarting;
     /** Set before {@link #runningNode}. */
     private volatile long startedNanos;
@@ -71,7 +77,9 @@ public class GrammeNode implements LocalNode {
             NodeMetrics metrics,
             LoadMeters loadMeters,
             NodeCertificates certificates,
-            Event<FollowedChange> followedChanges) {
+            Event<FollowedChange> followedChanges,
+            Instance<Doctor> doctor) {
+        this.doctor = doctor;
         this.followedChanges = followedChanges;
         this.config = config;
         this.vertx = vertx;
@@ -104,10 +112,27 @@ public class GrammeNode implements LocalNode {
         started.parts.tables.startUpkeep();
         started.startFollowing(followedChanges::fire);
         onStarted(started);
+        startOverview(started);
         LOG.infof(
                 "node %s is up: %s (%d ms)",
                 started.id(), started.describe(), (System.nanoTime() - beganNanos) / 1_000_000);
         started.loneWarning().ifPresent(LOG::warn);
+    }
+
+    private void startOverview(RunningNode started) {
+        NodeParts parts = started.parts;
+        parts.reports.provide(LocalDetails.SETTINGS, () -> LocalDetails.settingsOf(started.id(), config));
+        parts.reports.provide(
+                LocalUpkeep.TOPIC, () -> LocalUpkeep.of(started.id(), parts.backupAge.last(), certificates.expiries()));
+        HistoryRecorder recorder = new HistoryRecorder(
+                this,
+                parts.control,
+                started.accessKeys(),
+                loadMeters,
+                parts.reports,
+                () -> doctor.get().examine());
+        recorder.start();
+        history = recorder;
     }
 
     /** Waits until the started node takes requests. Returns false if it stops before that. */
@@ -188,6 +213,9 @@ public class GrammeNode implements LocalNode {
 
     /** The second phase after SIGTERM. Clients' requests have ended by now, or used up their time. */
     void stop(@Observes ShutdownEvent event) {
+        if (history instanceof HistoryRecorder recorder) {
+            recorder.close();
+        }
         beginDraining();
         RunningNode running = runningNode;
         if (running != null) {

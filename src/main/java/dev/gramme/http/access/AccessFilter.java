@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ApplicationScoped
 public class AccessFilter {
+    private static final String NO_KEY = "the request has no key";
     private static final String BEARER = "Bearer realm=\"gramme\"";
     private static final String BASIC = ", Basic realm=\"gramme\", charset=\"UTF-8\"";
     /** RFC 6750, section 3.1. */
@@ -301,7 +302,7 @@ public class AccessFilter {
         try {
             SortedSet<String> names = certificates.names(http, wallMillis);
             if (names == null) {
-                throw noValidKey("the request has no key", "", http);
+                throw noValidKey(NO_KEY, "", http);
             }
             Client client = known.of(new Clients.CertificateHolder(names), wallMillis);
             if (!client.grants().isEmpty()) {
@@ -331,7 +332,10 @@ public class AccessFilter {
     /** Refuses an unauthenticated request. The answer is delayed if there is a flood of them. */
     private void refuseUnknown(RoutingContext http, ProblemException why) {
         refusalThrottle.inTurn(http, () -> {
-            if (why.problem().kind() == ProblemKind.NO_VALID_KEY) {
+            // The console asks this to learn whether it needs a key, which is no attempt to get in.
+            boolean isInquiry = why.problem().detail().equals(NO_KEY)
+                    && http.normalizedPath().equals(Routes.WHOAMI);
+            if (why.problem().kind() == ProblemKind.NO_VALID_KEY && !isInquiry) {
                 refuse(http, why);
             } else {
                 ProblemReply.send(why, http);

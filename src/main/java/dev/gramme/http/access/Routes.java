@@ -17,6 +17,8 @@ public final class Routes {
     /** DynamoDB's API with the credentials of the REST API, because the console's user has no AWS secret. */
     public static final String TABLES_OF_CONSOLE = "/console/dynamodb";
 
+    static final String WHOAMI = "/v1/whoami";
+
     /**
      * A path pattern, with the permission that each of its methods needs. In the pattern, a name in braces matches any
      * one segment, and {@code **} the rest of the path. {@code GET} stands for {@code HEAD} too.
@@ -88,7 +90,8 @@ public final class Routes {
         declare("/v1/transactions", Map.of("POST", Need.ANY_KEY));
         explain = declare("/v1/explain/{bucket}/{key}", Map.of("GET", Need.READ));
         declare(explain.path() + SORT, explain.needs());
-        declare("/v1/buckets", Map.of("GET", Need.READ));
+        // The permission depends on the prefix: see BucketListings.
+        declare("/v1/buckets", Map.of("GET", Need.ANY_KEY));
         declare("/v1/buckets/{bucket}", Map.of("GET", Need.READ_SOME, "PUT", Need.ADMIN));
 
         declare("/v1/ring", Map.of("GET", Need.ANY_KEY));
@@ -99,6 +102,9 @@ public final class Routes {
         declare("/v1/cluster/doctor/bundle", Map.of("GET", Need.ADMIN));
         declare("/v1/cluster/ring", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/load", Map.of("GET", Need.METRICS));
+        declare("/v1/cluster/history", Map.of("GET", Need.METRICS));
+        declare("/v1/cluster/upkeep", Map.of("GET", Need.METRICS));
+        declare("/v1/cluster/settings", Map.of("GET", Need.ADMIN));
         declare("/v1/cluster/top", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/plan", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/join", Map.of("POST", Need.ADMIN));
@@ -128,6 +134,7 @@ public final class Routes {
 
         declare("/v1/audit", Map.of("GET", Need.ADMIN));
 
+        declare(WHOAMI, Map.of("GET", Need.ANY_KEY));
         declare("/v1/echo", Map.of("GET", Need.ANY_KEY));
         // Each operation checks the permissions for its table.
         declare(TABLES_OF_CONSOLE, Map.of("POST", Need.ANY_KEY));

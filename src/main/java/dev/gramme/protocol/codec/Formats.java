@@ -207,5 +207,8 @@ public final class Formats {
     /** The versions that a strong key had replaced before its first proposal. */
     public static final int PLAIN_PASTS = 17;
 
+    /** No new message: such members keep the history of the last hour. */
+    public static final int LAST_HOUR = 17;
+
     private Formats() {}
 }

@@ -2,8 +2,11 @@ package dev.gramme.runtime.beans;
 
 import dev.gramme.model.ring.NodeId;
 import io.smallrye.mutiny.Uni;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -16,8 +19,27 @@ public interface ClusterReports {
     record Topic<T extends Record>(String name, Class<T> type) {}
 
     /** @param own makes this node's report. It runs on a worker thread, and may block */
-    <T extends Record> void provide(Topic<T> topic, Supplier<T> own);
+    default <T extends Record> void provide(Topic<T> topic, Supplier<T> own) {
+        provideFor(topic, argument -> own.get());
+    }
+
+    /** @param own makes this node's report for the argument of the request */
+    <T extends Record> void provideFor(Topic<T> topic, Function<String, T> own);
 
     /** A member has no report if it is down, does not know the topic, or does not answer within two seconds. */
-    <T extends Record> Uni<SortedMap<NodeId, Optional<T>>> ask(Topic<T> topic);
+    default <T extends Record> Uni<SortedMap<NodeId, Optional<T>>> ask(Topic<T> topic) {
+        return ask(topic, "", member -> true);
+    }
+
+    /** Members before 0.7 have no report unless the argument is empty. */
+    <T extends Record> Uni<SortedMap<NodeId, Optional<T>>> ask(
+            Topic<T> topic, String argument, Predicate<NodeId> isAsked);
+
+    /** Returns the names of the members without a report. */
+    static <T> List<String> silent(SortedMap<NodeId, Optional<T>> answers) {
+        return answers.entrySet().stream()
+                .filter(answer -> answer.getValue().isEmpty())
+                .map(answer -> answer.getKey().name())
+                .toList();
+    }
 }

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.ClusterSettings;
 import dev.gramme.api.cluster.SupportBundle.NodeDetails;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.beans.ClusterReports;
@@ -25,7 +26,22 @@ public final class LocalDetails {
     public static final ClusterReports.Topic<NodeDetails> TOPIC =
             new ClusterReports.Topic<>("details", NodeDetails.class);
 
+    /** The settings alone, for the console. */
+    public static final ClusterReports.Topic<ClusterSettings.OfNode> SETTINGS =
+            new ClusterReports.Topic<>("flags", ClusterSettings.OfNode.class);
+
     private LocalDetails() {}
+
+    public static ClusterSettings.OfNode settingsOf(NodeId self, NodeConfig config) {
+        List<ClusterSettings.Value> values = Settings.all().stream()
+                .map(setting -> {
+                    String text = config.describe(setting).text();
+                    return new ClusterSettings.Value(
+                            setting.flag(), withoutCredentials(text), !text.equals(setting.preset()));
+                })
+                .toList();
+        return new ClusterSettings.OfNode(self.name(), values);
+    }
 
     public static NodeDetails of(
             NodeId self, NodeConfig config, MeterRegistry meters, RecentLog log, @Nullable Vitals vitals) {

@@ -22,6 +22,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
@@ -43,7 +44,7 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
     private final Supplier<List<NodeId>> members;
     private final BiConsumer<NodeId, Message> transport;
     private final AtomicLong ids = new AtomicLong();
-    private final Map<String, Supplier<? extends Record>> topics = new ConcurrentHashMap<>();
+    private final Map<String, Function<String, ? extends Record>> topics = new ConcurrentHashMap<>();
     private final Map<Long, CompletableFuture<Optional<Message.ReportMessage>>> asked = new ConcurrentHashMap<>();
 
     /**
@@ -64,32 +65,37 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
     }
 
     @Override
-    public <T extends Record> void provide(Topic<T> topic, Supplier<T> own) {
+    public <T extends Record> void provideFor(Topic<T> topic, Function<String, T> own) {
         topics.put(topic.name(), own);
     }
 
     @Override
     public Uni<SortedMap<NodeId, Optional<NodeLoad>>> ask() {
         return askAll(
+                member -> true,
                 Message.LoadRequest::new,
                 LOAD_TIMEOUT_MILLIS,
                 reply -> reply instanceof Message.LoadReport report ? Optional.of(report.load()) : Optional.empty());
     }
 
     @Override
-    public <T extends Record> Uni<SortedMap<NodeId, Optional<T>>> ask(Topic<T> topic) {
+    public <T extends Record> Uni<SortedMap<NodeId, Optional<T>>> ask(
+            Topic<T> topic, String argument, Predicate<NodeId> isAsked) {
+        String question = argument.isEmpty() ? topic.name() : topic.name() + " " + argument;
         return askAll(
-                id -> new Message.ReportRequest(id, topic.name()),
+                isAsked,
+                id -> new Message.ReportRequest(id, question),
                 REPORT_TIMEOUT_MILLIS,
                 reply -> decode(reply, topic));
     }
 
     private <T> Uni<SortedMap<NodeId, Optional<T>>> askAll(
+            Predicate<NodeId> isAsked,
             LongFunction<Message.ReportMessage> request,
             long timeoutMillis,
             Function<Message.ReportMessage, Optional<T>> decoder) {
         SortedMap<NodeId, CompletableFuture<Optional<T>>> answers = new TreeMap<>();
-        for (NodeId member : members.get()) {
+        for (NodeId member : members.get().stream().filter(isAsked).toList()) {
             answers.put(
                     member,
                     askOne(member, request, timeoutMillis).thenApplyAsync(reply -> reply.flatMap(decoder), worker));
@@ -148,10 +154,12 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
         }
     }
 
-    private Bytes encode(String topic) {
-        Supplier<? extends Record> own = topics.get(topic);
+    private Bytes encode(String question) {
+        String[] words = question.split(" ", 2);
+        String topic = words[0];
+        Function<String, ? extends Record> own = topics.get(topic);
         try {
-            return own == null ? Bytes.EMPTY : Bytes.of(Json.write(own.get()));
+            return own == null ? Bytes.EMPTY : Bytes.of(Json.write(own.apply(words.length > 1 ? words[1] : "")));
         } catch (RuntimeException e) {
             LOG.warnf(e, "this node could not make its report '%s'", topic);
             return Bytes.EMPTY;

@@ -9,7 +9,9 @@ import io.micrometer.core.instrument.distribution.CountAtBucket;
 import io.micrometer.core.instrument.distribution.HistogramSnapshot;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -105,12 +107,36 @@ public final class LoadMeters {
         return slow;
     }
 
+    /** By milliseconds, how many single-key and DynamoDB requests took no longer. The last bound is infinite. */
+    public NavigableMap<Double, Long> latencies() {
+        NavigableMap<Double, Long> counts = new TreeMap<>();
+        for (Timer timer : registry.find("gramme.request").timers()) {
+            if (isTimed(timer) && timer.count() > 0) {
+                // Read first, so that a request that ends meanwhile does not seem to lie beyond all bounds.
+                counts.merge(Double.POSITIVE_INFINITY, timer.count(), Long::sum);
+                for (CountAtBucket bucket : timer.takeSnapshot().histogramCounts()) {
+                    counts.merge(bucket.bucket(TimeUnit.MILLISECONDS), (long) bucket.count(), Long::sum);
+                }
+            }
+        }
+        if (counts.size() > 1) {
+            counts.merge(Double.POSITIVE_INFINITY, Collections.max(counts.values()), Math::max);
+        }
+        return counts;
+    }
+
+    public double totalMillis(String timer) {
+        return registry.find(timer).timers().stream()
+                .mapToDouble(each -> each.totalTime(TimeUnit.MILLISECONDS))
+                .sum();
+    }
+
     private static boolean isTimed(Meter meter) {
         String operation = meter.getId().getTag("operation");
         return OPERATIONS.contains(operation) || "dynamodb".equals(operation);
     }
 
-    /** Returns the sum of a gauge or a counter over all its other tags; 0 if it is not finite. */
+    /** Returns the sum of a gauge, a counter or a timer's count over all its other tags; 0 if it is not finite. */
     public long number(String name, String... tags) {
         double sum = registry.find(name).tags(tags).meters().stream()
                 .mapToDouble(meter -> meter.measure().iterator().next().getValue())

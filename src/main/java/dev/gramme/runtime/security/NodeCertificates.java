@@ -17,7 +17,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -136,6 +138,18 @@ public class NodeCertificates {
                         credentials -> Duration.between(now, credentials.ends()).toSeconds())
                 .min()
                 .orElse(Double.NaN);
+    }
+
+    /** By the flag that names them, when the certificates in use expire. */
+    public Map<String, Instant> expiries() {
+        Map<String, Instant> ends = new LinkedHashMap<>();
+        forNodes()
+                .ifPresent(
+                        tls -> ends.put(Settings.TLS.flag(), tls.credentials().ends()));
+        onlyForClients.ifPresent(
+                watched -> ends.put(Settings.HTTP_TLS.flag(), watched.current().ends()));
+        clientTrust().ifPresent(trust -> ends.put(Settings.CLIENT_CA.flag(), trust.ends()));
+        return ends;
     }
 
     /** Says which certificates expire soon, and which files can't be used; one line each. */

@@ -90,4 +90,30 @@ class AuditLogTest {
         }
         assertEquals("GET /v1/keys/admin", new JsonObject(lineAbout("GET", "/v1/keys/admin")).getString("what"));
     }
+
+    @Test
+    void asking_whether_a_key_is_needed_gets_no_line_but_a_wrong_key_does() throws Exception {
+        try (AuditLines lines = new AuditLines()) {
+            assertEquals(401, RawHttp.ask(server.url(), "GET", "/v1/whoami").status());
+            RawHttp.ask(server.url(), "GET", "/v1/whoami", "Authorization: Bearer wrong");
+            assertEquals("the request has no valid key", new JsonObject(lines.next()).getString("why"));
+        }
+    }
+
+    @Test
+    void the_steps_of_a_snapshot_get_one_line() throws Exception {
+        try (AuditLines lines = new AuditLines();
+                RawHttp client = new RawHttp(server.url())) {
+            for (String step : new String[] {"1?step=hold", "1?step=cut", "2?step=hold", "1?step=end", "3?step=hold"}) {
+                client.send(
+                        "POST",
+                        "/v1/backups/snapshots/" + step,
+                        "",
+                        "Authorization: Bearer secret-of-admin-" + "x".repeat(32));
+            }
+            for (int id = 1; id <= 3; id++) {
+                assertEquals("POST /v1/backups/snapshots/" + id, new JsonObject(lines.next()).getString("what"));
+            }
+        }
+    }
 }

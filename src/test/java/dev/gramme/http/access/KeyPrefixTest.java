@@ -224,4 +224,25 @@ class KeyPrefixTest {
         assertNull(replaced.header("Gramme-Context"));
         assertEquals(403, ask("sensor", "PATCH", path, "", "Gramme-Ttl: 60").status(), "a renewal tells what is there");
     }
+
+    @Test
+    void a_key_for_a_prefix_of_buckets_lists_those_and_no_others() throws IOException {
+        Grant grant = new Grant("team", List.of(Permission.READ), List.of("cart*", "team"));
+        node.accessKeys(node.table().with(NewKeyFile.key(grant, secret("team"), 0)));
+        for (String bucket : List.of("cars", "cart", "caru", "teams")) {
+            ask("admin", "PUT", "/v1/kv/" + bucket + "/k", "v");
+        }
+
+        JsonArray listed =
+                new JsonObject(ask("team", "GET", "/v1/buckets?prefix=cart", "").text()).getJsonArray("buckets");
+
+        assertEquals(
+                List.of("cart", "carts"),
+                listed.stream()
+                        .map(each -> ((JsonObject) each).getString("bucket"))
+                        .toList());
+        for (String query : List.of("", "?prefix=car", "?prefix=team", "?after=cart")) {
+            assertEquals(403, ask("team", "GET", "/v1/buckets" + query, "").status(), query);
+        }
+    }
 }

@@ -175,11 +175,13 @@ class OpenApiTest {
         schemas.check("post", "/v1/cluster/repair", ask("POST", "/v1/cluster/repair"));
         schemas.check("delete", "/v1/cluster/losses", ask("DELETE", "/v1/cluster/losses"));
         schemas.check("post", "/v1/cluster/scrub", ask("POST", "/v1/cluster/scrub"));
-        for (String path : List.of("members", "status", "ring", "load", "repair", "scrub", "losses")) {
+        for (String path : List.of(
+                "members", "status", "ring", "load", "repair", "scrub", "losses", "history", "upkeep", "settings")) {
             schemas.check("get", "/v1/cluster/" + path, ask("GET", "/v1/cluster/" + path));
         }
         schemas.check("get", "/v1/ring", ask("GET", "/v1/ring"));
         schemas.check("get", "/v1/ring/node", ask("GET", "/v1/ring/node"));
+        schemas.check("get", "/v1/whoami", ask("GET", "/v1/whoami"));
         schemas.check("get", "/v1/audit", ask("GET", "/v1/audit"));
         schemas.check("get", "/v1/backup", ask("GET", "/v1/backup"));
         schemas.check("get", "/v1/backup/{partition}", ask("GET", "/v1/backup/1"));

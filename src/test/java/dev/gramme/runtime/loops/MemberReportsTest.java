@@ -57,4 +57,16 @@ class MemberReportsTest {
         assertThat(asked.ask(topic).subscribeAsCompletionStage().getNow(null))
                 .isEqualTo(Map.of(A, Optional.empty(), B, Optional.of(new Weather(21)), C, Optional.empty()));
     }
+
+    @Test
+    void an_argument_reaches_the_chosen_members() {
+        var topic = new ClusterReports.Topic<>("weather", Weather.class);
+        MemberReports asked = node(A, 1);
+        node(B, 2).provideFor(topic, city -> new Weather(city.length()));
+
+        assertThat(asked.ask(topic, "New York", B::equals)
+                        .subscribeAsCompletionStage()
+                        .getNow(null))
+                .isEqualTo(Map.of(B, Optional.of(new Weather(8))));
+    }
 }

@@ -78,6 +78,8 @@ class NodeCertificatesTest {
 
         assertThat(node.problems()).hasSize(1).first().asString().contains("nodes expires on", "renew");
         assertThat(node.secondsLeft()).isBetween(86_000.0, 86_400.0);
+        assertThat(node.expiries())
+                .isEqualTo(Map.of("--tls", node.forClients().orElseThrow().ends()));
     }
 
     private String write(String name) throws IOException {

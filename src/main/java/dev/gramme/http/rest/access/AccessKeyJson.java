@@ -2,6 +2,7 @@ package dev.gramme.http.rest.access;
 
 import dev.gramme.api.access.AccessKeyList;
 import dev.gramme.api.access.AccessKeyRequest;
+import dev.gramme.api.access.Identity;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.model.access.AccessKey;
@@ -45,6 +46,11 @@ final class AccessKeyJson {
                 key.secrets().values().stream()
                         .map(secret -> new AccessKeyList.Secret(date(secret.endsMillis())))
                         .toList());
+    }
+
+    static Identity.Granted granted(Grant grant) {
+        return new Identity.Granted(
+                grant.rights().stream().map(Permission::text).toList(), grant.buckets(), date(grant.endsMillis()));
     }
 
     private static @Nullable String date(long millis) {

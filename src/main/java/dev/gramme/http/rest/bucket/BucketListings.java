@@ -1,20 +1,26 @@
 package dev.gramme.http.rest.bucket;
 
 import dev.gramme.api.BucketList;
+import dev.gramme.http.Client;
 import dev.gramme.http.ForwardedPrefix;
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.listing.BucketListing;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +29,10 @@ import org.jspecify.annotations.Nullable;
 public final class BucketListings {
     private static final String PATH = "/v1/buckets";
     private static final String AFTER = "after=";
+    /** The characters of bucket names, in order. */
+    private static final String LETTERS = "-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz";
+
+    private static final int LONGEST_NAME = 64;
 
     private final RequestCoordinator coordinator;
     private final RingAdmin ring;
@@ -36,7 +46,13 @@ public final class BucketListings {
 
     Uni<Reply> list(RoutingContext http) {
         int partitions = ring.view().ring().partitions();
-        String after = after(http.request().query());
+        Map<String, String> given = parameters(http.request().query());
+        String prefix = given.getOrDefault("prefix", "");
+        if (Client.of(http) instanceof Client client) {
+            // No name has a star, so only a grant for all buckets with this prefix covers it.
+            client.require(Permission.READ, prefix.isEmpty() ? null : prefix + "*", Bytes.EMPTY);
+        }
+        String after = Collections.max(List.of(given.getOrDefault("after", ""), before(prefix)));
         return new BucketListing(
                         coordinator,
                         partitions,
@@ -45,28 +61,44 @@ public final class BucketListings {
                                 .collect(Collectors.toSet()),
                         after)
                 .read()
-                .map(listing -> reply(http, listing));
+                .map(listing -> reply(http, listing, prefix));
     }
 
-    private static String after(@Nullable String query) {
-        if (query == null || query.isEmpty()) {
+    private static Map<String, String> parameters(@Nullable String query) {
+        Map<String, String> given = new HashMap<>();
+        for (String pair : query == null || query.isEmpty() ? new String[0] : query.split("&", -1)) {
+            String[] parts = pair.split("=", 2);
+            if (!pair.matches("(after|prefix)=.*") || given.put(parts[0], KeyPath.decodeBucketName(parts[1])) != null) {
+                throw ProblemKind.BAD_PARAMETER.exception(
+                        "the only parameters are after and prefix, each at most once");
+            }
+        }
+        return given;
+    }
+
+    /** Returns the last possible name before those with this prefix. */
+    private static String before(String prefix) {
+        if (prefix.isEmpty()) {
             return "";
         }
-        if (!query.startsWith(AFTER) || query.indexOf('&') >= 0) {
-            throw ProblemKind.BAD_PARAMETER.exception("the only parameter is after, the name of a bucket");
-        }
-        return KeyPath.decodeBucketName(query.substring(AFTER.length()));
+        String head = prefix.substring(0, prefix.length() - 1);
+        int last = LETTERS.indexOf(prefix.charAt(head.length()));
+        return last <= 0 ? head : head + LETTERS.charAt(last - 1) + "z".repeat(LONGEST_NAME - prefix.length());
     }
 
-    private static Reply reply(RoutingContext http, BucketListing listing) {
+    private static Reply reply(RoutingContext http, BucketListing listing, String prefix) {
+        Client client = Client.of(http);
         List<BucketList.BucketSize> sizes = listing.sizes().values().stream()
+                .filter(size -> size.bucket().startsWith(prefix))
+                // Grants know the bucket of a table by another name.
+                .filter(size -> client == null || client.may(Permission.READ, size.bucket()))
                 .map(size -> new BucketList.BucketSize(size.bucket(), size.keys(), size.bytes()))
                 .toList();
-        if (!listing.isCut()) {
+        if (!listing.isCut() || sizes.isEmpty() || !listing.sizes().lastKey().startsWith(prefix)) {
             return Reply.json(200, new BucketList(sizes, null));
         }
-        String link =
-                ForwardedPrefix.before(PATH + '?' + AFTER + listing.sizes().lastKey(), http);
+        String link = ForwardedPrefix.before(
+                PATH + '?' + AFTER + sizes.getLast().bucket() + (prefix.isEmpty() ? "" : "&prefix=" + prefix), http);
         return Reply.json(200, new BucketList(sizes, link)).header("Link", "<" + link + ">; rel=\"next\"");
     }
 }

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.cluster;
 
+import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.api.cluster.SupportBundle;
 import dev.gramme.api.cluster.Top;
@@ -12,6 +13,7 @@ import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.beans.ClusterTraffic;
+import dev.gramme.runtime.beans.Doctor;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.doctor.Evidence;
@@ -41,7 +43,7 @@ import java.util.function.UnaryOperator;
  */
 @Path("/v1/cluster/doctor")
 @Produces(MediaType.WILDCARD)
-public class DoctorResource {
+public class DoctorResource implements Doctor {
     /**
      * The members' reports of their load, and how long it took to get them. Each report has a reading of its member's
      * clock, taken at some moment within that time.
@@ -91,6 +93,11 @@ public class DoctorResource {
                 MeasuredOperation.CLUSTER,
                 http,
                 () -> gather(Top::withoutKeys).flatMap(this::bundleOf).map(bundle -> Reply.json(200, bundle)));
+    }
+
+    @Override
+    public Uni<Diagnosis> examine() {
+        return gather(Top::withoutKeys).map(Rule::diagnose);
     }
 
     private Uni<SupportBundle> bundleOf(Evidence evidence) {
