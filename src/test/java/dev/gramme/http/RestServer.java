@@ -11,6 +11,7 @@ import dev.gramme.http.rest.bucket.StrongBuckets;
 import dev.gramme.http.rest.changes.ChangesResource;
 import dev.gramme.http.rest.cluster.BackupControlResource;
 import dev.gramme.http.rest.cluster.BackupResource;
+import dev.gramme.http.rest.cluster.ClientRingResource;
 import dev.gramme.http.rest.cluster.ClusterResource;
 import dev.gramme.http.rest.cluster.RestoreResource;
 import dev.gramme.http.rest.cluster.TopResource;
@@ -158,6 +159,9 @@ public final class RestServer implements AutoCloseable {
         var backup = new BackupResource(node, node.ring(), node.buckets(), node.backups(), runner, limits);
         var control = new BackupControlResource(node.backups(), runner);
         var restore = new RestoreResource(node.backups(), node.buckets(), runner, limits);
+        var ring = new ClientRingResource(node, node.ring(), node.buckets(), runner);
+        router.get("/v1/ring").handler(answer(ring::clientRing));
+        router.get("/v1/ring/node").handler(answer(ring::nodeRun));
         router.get("/v1/cluster/members").handler(answer(cluster::members));
         router.get("/v1/backup").handler(answer(backup::overview));
         router.get("/v1/backup/pages").handler(answer(backup::pages));

@@ -6,9 +6,11 @@ import dev.gramme.cli.ExitStatus;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
-import java.util.ArrayList;
+import dev.gramme.tools.rest.RingMembers;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,19 +38,21 @@ public final class AcceptLossCommand extends ClientCommand {
     private boolean nodeAlone;
 
     private final SortedSet<Integer> lost = new TreeSet<>();
-    private final List<String> unanswered = new ArrayList<>();
+    private final SortedMap<String, String> unanswered = new TreeMap<>();
 
     @Override
     public Integer call() {
         if (nodeAlone) {
             ask(restClient);
         } else {
-            MemberAddress.ofRing(restClient).forEach(this::ask);
+            RingMembers members = RingMembers.find(restClient);
+            unanswered.putAll(members.absent());
+            members.found().forEach(this::ask);
         }
         output.print(new Losses(List.copyOf(lost)), text());
         if (!unanswered.isEmpty()) {
-            System.err.println("gramme: no answer from " + String.join(", ", unanswered)
-                    + ". Repeat the command when they are up, or run it on their machines with --node");
+            System.err.println(
+                    "gramme: " + RingMembers.describe(unanswered) + ". Otherwise repeat the command when they are up");
             return ExitStatus.FAILED;
         }
         return lost.isEmpty() || isConfirmed ? ExitStatus.OK : ExitStatus.PROBLEM_FOUND;
@@ -58,7 +62,7 @@ public final class AcceptLossCommand extends ClientCommand {
         try {
             ask(restClient.to(member.url()));
         } catch (RestClient.RequestFailedException e) {
-            unanswered.add(member.id() + " (" + e.getMessage() + ")");
+            unanswered.put(member.id(), String.valueOf(e.getMessage()));
         }
     }
 

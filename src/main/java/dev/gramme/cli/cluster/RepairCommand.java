@@ -10,6 +10,7 @@ import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RingMembers;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -104,7 +105,9 @@ public final class RepairCommand extends ClientCommand {
     }
 
     private void askEveryMember() {
-        for (MemberAddress member : MemberAddress.ofRing(restClient)) {
+        RingMembers members = RingMembers.find(restClient);
+        unanswered.putAll(members.absent());
+        for (MemberAddress member : members.found()) {
             RestClient alone = restClient.to(member.url());
             try {
                 Node node = new Node(member.id(), alone);
@@ -120,10 +123,7 @@ public final class RepairCommand extends ClientCommand {
         }
         if (nodes.isEmpty()) {
             throw new RestClient.RequestFailedException(
-                    "no member of the ring answers at its advertised address (" + reasons()
-                            + "). Start the members with an --advertise-http that can be reached from here, or use"
-                            + " --node to ask only the node at --url",
-                    false);
+                    RingMembers.describe(unanswered) + ". With --node, only the node at --url is asked", false);
         }
     }
 
@@ -172,18 +172,12 @@ public final class RepairCommand extends ClientCommand {
                         nodes.stream().map(node -> node.report).toList(), List.copyOf(unanswered.keySet()));
         output.print(result, text.toString());
         if (!unanswered.isEmpty()) {
-            System.err.println("gramme: no answer from " + reasons()
-                    + (now ? "; their partitions are compared when they are back" : ""));
+            System.err.println("gramme: " + RingMembers.describe(unanswered)
+                    + (now ? ". Their partitions are compared when they are back" : ""));
             return ExitStatus.FAILED;
         }
         boolean failed = watch && nodes.stream().anyMatch(node -> !node.failedBefore.containsAll(failed(node.report)));
         return failed ? ExitStatus.PROBLEM_FOUND : ExitStatus.OK;
-    }
-
-    private String reasons() {
-        return unanswered.entrySet().stream()
-                .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
-                .collect(Collectors.joining(", "));
     }
 
     private String repaired() {

@@ -14,6 +14,7 @@ import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Location;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RingMembers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -282,7 +283,13 @@ public final class BackupRun {
             return List.of(new BackupSource(restClient.to(restClient.urls().getFirst()), fetched));
         }
         List<BackupSource> answering = new ArrayList<>();
-        for (MemberAddress member : MemberAddress.ofRing(restClient)) {
+        RingMembers members = RingMembers.find(restClient);
+        if (!members.absent().isEmpty()) {
+            System.err.println("gramme: " + RingMembers.describe(members.absent()));
+            unanswered.addAll(members.absent().keySet());
+            hasAllMembers = false;
+        }
+        for (MemberAddress member : members.found()) {
             try {
                 answering.add(new BackupSource(restClient.to(member.url()), fetched));
             } catch (RestClient.RequestFailedException e) {

@@ -24,6 +24,7 @@ import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.rest.RingMembers;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -110,7 +111,11 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     /** Returns the cluster that {@code asked} belongs to. Requests are spread over all members of its ring. */
     public static RestoreTarget of(RestClient asked) {
-        String[] urls = MemberAddress.ofRing(asked).stream()
+        RingMembers members = RingMembers.find(asked);
+        if (!members.absent().isEmpty()) {
+            System.err.println("gramme: " + RingMembers.describe(members.absent()));
+        }
+        String[] urls = members.found().stream()
                 .filter(MemberAddress::isUp)
                 .map(MemberAddress::url)
                 .toArray(String[]::new);

@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -69,6 +70,8 @@ public final class RestClient {
 
     private final Supplier<List<String>> givenUrls;
     private final Authentication authentication;
+    /** Shared with the clients that {@link #to} returns. */
+    private final IdentifiedUrls identifiedUrls;
 
     /** Whether a background thread has been started to initialize Jackson. */
     private volatile boolean isJsonWarmedUp;
@@ -81,15 +84,32 @@ public final class RestClient {
      * Neither argument is read before the first use, so a command can create its client before its flags are parsed.
      */
     public RestClient(Supplier<List<String>> urls, Authentication authentication) {
+        this(urls, authentication, new IdentifiedUrls());
+    }
+
+    private RestClient(Supplier<List<String>> urls, Authentication authentication, IdentifiedUrls identifiedUrls) {
+        this.identifiedUrls = identifiedUrls;
         this.givenUrls = urls;
         this.authentication = authentication;
     }
 
-    /** Returns a client for other nodes of the same cluster. */
+    /** Returns a client with the same credentials, for URLs that were given or that {@link RingMembers} has found. */
     public RestClient to(String... others) {
-        RestClient client = new RestClient(() -> List.of(others), authentication);
+        RestClient client = new RestClient(() -> List.of(others), authentication, identifiedUrls);
         client.authorization = authorization();
         return client;
+    }
+
+    RestClient withoutCredentials(String url) {
+        RestClient client = new RestClient(() -> List.of(url), authentication);
+        client.authorization = "";
+        return client;
+    }
+
+    void identified(String url, NodeProbe identity) {
+        if (!urls().contains(url)) {
+            identifiedUrls.add(url, identity);
+        }
     }
 
     /** Returns the addresses of the nodes, without user names and passwords. */
@@ -169,6 +189,11 @@ public final class RestClient {
         List<String> order = nodes().order(startIndex);
         for (int i = 0; i < order.size(); i++) {
             String url = order.get(i);
+            Optional<String> objection = identifiedUrls.objection(url, () -> NodeProbe.of(withoutCredentials(url)));
+            if (objection.isPresent()) {
+                tried.append("\n  ").append(url).append(": ").append(objection.get());
+                continue;
+            }
             try {
                 HttpResponse<byte[]> response =
                         nodes().ask(url, path, timeoutPerNode, request, HttpResponse.BodyHandlers.ofByteArray());
@@ -177,6 +202,7 @@ public final class RestClient {
                 }
                 tried.append("\n  ").append(url).append(": ").append(ProblemText.describe(response));
             } catch (IOException e) {
+                identifiedUrls.failed(url);
                 untrusted += ClientTls.isUntrusted(e) ? 1 : 0;
                 maybeDone |= Nodes.mayHaveArrived(e);
                 tried.append("\n  ").append(url).append(": ").append(describe(url, e));
@@ -292,9 +318,17 @@ public final class RestClient {
                 builder.sslContext(ClientTls.context(authorities(), certificate()));
             }
             client = builder.build();
+            CLIENTS.removeIf(each -> each.refersTo(null));
             CLIENTS.add(new WeakReference<>(client));
         }
         return client;
+    }
+
+    synchronized void disconnect() {
+        if (client != null) {
+            client.shutdownNow();
+            client = null;
+        }
     }
 
     /** Ends all connections, before the program exits. Otherwise the JVM waits 0.3 s for the threads behind them. */

@@ -120,11 +120,13 @@ public class ClientRingResource {
     private static List<ClientRing.Address> members(ClusterView view, ClusterSnapshot cluster, String scheme) {
         Map<NodeId, ClusterSnapshot.MemberState> states = new HashMap<>();
         cluster.members().forEach(member -> states.put(member.id(), member));
-        return view.topology().settled().members().keySet().stream()
+        return view.topology().members().stream()
                 .map(id -> {
                     ClusterSnapshot.MemberState state = states.get(id);
                     String url = state == null || state.http().isEmpty() ? "" : scheme + state.http();
-                    boolean isUp = state != null && state.ready() && view.mayAnswer(id);
+                    // A joining member is listed for commands. Applications have no use for it yet.
+                    boolean isSettled = view.topology().settled().members().containsKey(id);
+                    boolean isUp = isSettled && state != null && state.ready() && view.mayAnswer(id);
                     return new ClientRing.Address(
                             id.name(), url, runOf(id, view), isUp, view.sites().isNear(id));
                 })

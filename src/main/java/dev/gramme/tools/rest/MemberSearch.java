@@ -1,0 +1,178 @@
+package dev.gramme.tools.rest;
+
+import dev.gramme.api.cluster.ClientRing;
+import dev.gramme.api.cluster.Member;
+import dev.gramme.api.cluster.Members;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * One search for the {@link RingMembers}. The given URLs are trusted to name each member's process. A member is found
+ * at its advertised address if that process answers there, and otherwise at a given URL that leads only to it. The
+ * advertised address comes first because a given URL may be a load balancer.
+ */
+final class MemberSearch {
+    /** So many connections to a given URL must all reach one process. */
+    private static final int CONNECTIONS = 12;
+    /** The run of a member that the asked node has refused, or has not heard since its start. */
+    private static final String NO_RUN = "0";
+
+    private final RestClient given;
+    private final Map<String, NodeProbe> probes = new HashMap<>();
+    private final SortedMap<String, MemberAddress> found = new TreeMap<>();
+    private final SortedMap<String, String> absent = new TreeMap<>();
+    private final SortedSet<String> unidentified = new TreeSet<>();
+
+    MemberSearch(RestClient given) {
+        this.given = given;
+    }
+
+    RingMembers run() {
+        searchWith(given);
+        if (!absent.isEmpty() && given.urls().size() > 1) {
+            searchWithEachGivenNode();
+        }
+        if (!unidentified.isEmpty()) {
+            System.err.println("gramme: the advertised addresses of " + String.join(", ", unidentified)
+                    + " are used unchecked, because versions before 0.6 can't identify a node. Upgrade all members");
+        }
+        return new RingMembers(List.copyOf(found.values()), absent);
+    }
+
+    /** The first node may be cut off, and not know the members that have started since. */
+    private void searchWithEachGivenNode() {
+        probe(given.urls());
+        for (String url : given.urls()) {
+            if (!absent.isEmpty() && at(url).isOfSameCluster(firstGivenNode())) {
+                try {
+                    searchWith(given.to(url));
+                } catch (RestClient.RequestFailedException stopped) {
+                    // The absent members keep the reasons that they have.
+                }
+            }
+        }
+    }
+
+    private void searchWith(RestClient witness) {
+        List<Member> identifiable = new ArrayList<>();
+        for (Member member : witness.get("/v1/cluster/members", Members.class).members()) {
+            if (!member.inRing() || found.containsKey(member.id())) {
+                continue;
+            }
+            if (member.http().isEmpty()) {
+                absent.putIfAbsent(member.id(), "not heard since the node at --url started, so its address is unknown");
+            } else if (Objects.toString(member.program(), "").matches("(0\\.[0-5]\\..*)?")) {
+                addUnchecked(member);
+            } else {
+                identifiable.add(member);
+            }
+        }
+        if (!identifiable.isEmpty()) {
+            Map<String, String> runs = runs(witness);
+            probe(identifiable.stream().map(this::advertised).toList());
+            identifiable.forEach(member -> identify(member, runs));
+        }
+    }
+
+    /** Returns the run of each member; none if the witness is older than 0.6. */
+    private static Map<String, String> runs(RestClient witness) {
+        HttpResponse<byte[]> response = witness.send("/v1/ring", RestClient.DEFAULT_PATIENCE, UnaryOperator.identity());
+        Map<String, String> runs = new HashMap<>();
+        if (response.statusCode() == 200) {
+            RestClient.read(response.body(), ClientRing.class)
+                    .members()
+                    .forEach(member -> runs.put(member.id(), member.run()));
+        } else if (response.statusCode() != 404) {
+            throw new RestClient.RequestFailedException(ProblemText.describe(response), false);
+        }
+        return runs;
+    }
+
+    private void identify(Member member, Map<String, String> runs) {
+        String url = advertised(member);
+        NodeProbe there = at(url);
+        String run = runs.get(member.id());
+        // Version 0.6 omits joining members, and older versions name no run at all. Then the cluster id must do.
+        boolean isThere = run == null
+                ? there.isOfSameCluster(firstGivenNode()) && !runs.containsValue(there.run())
+                : !run.equals(NO_RUN) && run.equals(there.run());
+        if (!isThere) {
+            absent.put(member.id(), url + ": " + there.mismatch());
+            if (run != null && !run.equals(NO_RUN)) {
+                searchGivenUrls(member, run);
+            }
+        } else if (run == null && there.cluster().isEmpty()) {
+            addUnchecked(member);
+        } else {
+            given.identified(url, there);
+            add(member, url);
+        }
+    }
+
+    private void searchGivenUrls(Member member, String run) {
+        probe(given.urls());
+        given.urls().stream()
+                .filter(url -> at(url).run().equals(run) && leadsOnlyTo(run, url))
+                .findFirst()
+                .ifPresent(url -> add(member, url));
+    }
+
+    private boolean leadsOnlyTo(String run, String url) {
+        return Stream.generate(() -> NodeProbe.of(given.to(url)))
+                .limit(CONNECTIONS)
+                .allMatch(probe -> probe.run().equals(run));
+    }
+
+    private void addUnchecked(Member member) {
+        String url = advertised(member);
+        try {
+            if (!given.urls().containsAll(given.to(url).urls())) {
+                unidentified.add(member.id());
+            }
+            add(member, url);
+        } catch (UnusableSettingException invalid) {
+            absent.put(member.id(), url + " is not a valid URL");
+        }
+    }
+
+    private void add(Member member, String url) {
+        found.put(member.id(), new MemberAddress(member.id(), url, "up".equals(member.liveness())));
+        absent.remove(member.id());
+    }
+
+    private String advertised(Member member) {
+        return given.addresses().getFirst().getScheme() + "://" + member.http();
+    }
+
+    private NodeProbe firstGivenNode() {
+        probe(given.urls());
+        List<NodeProbe> all = given.urls().stream().map(this::at).toList();
+        return all.stream().filter(node -> !node.run().isEmpty()).findFirst().orElse(all.getFirst());
+    }
+
+    private NodeProbe at(String probedUrl) {
+        return Objects.requireNonNull(probes.get(probedUrl));
+    }
+
+    /** Probes each URL once. Given ones get the credentials, which a gateway there may demand. */
+    private void probe(List<String> urls) {
+        List<String> fresh =
+                urls.stream().distinct().filter(url -> !probes.containsKey(url)).toList();
+        List<NodeProbe> results = NodeProbe.ofEach(fresh.stream()
+                .map(url -> given.urls().contains(url) ? given.to(url) : given.withoutCredentials(url))
+                .toList());
+        for (int i = 0; i < fresh.size(); i++) {
+            probes.put(fresh.get(i), results.get(i));
+        }
+    }
+}

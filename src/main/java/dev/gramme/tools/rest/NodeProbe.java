@@ -1,0 +1,80 @@
+package dev.gramme.tools.rest;
+
+import dev.gramme.api.cluster.ClientRing;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+/**
+ * Which process answers at a URL. See {@link ClientRing.Run}.
+ *
+ * @param run empty if no node has identified itself
+ * @param failure why none has
+ */
+record NodeProbe(String run, String cluster, String failure) {
+    private static final String PATH = "/v1/ring/node";
+    /** A request's own timeout does not cover the body of the response. */
+    private static final long LIMIT_SECONDS = 15;
+
+    /** Probes the URL of each client, all at once. */
+    static List<NodeProbe> ofEach(List<RestClient> clients) {
+        List<Callable<NodeProbe>> probes = clients.stream()
+                .<Callable<NodeProbe>>map(client -> () -> ask(client))
+                .toList();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            return threads.invokeAll(probes, LIMIT_SECONDS, TimeUnit.SECONDS).stream()
+                    .map(probe -> probe.state() == Future.State.SUCCESS ? probe.resultNow() : failed("no response"))
+                    .toList();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RestClient.RequestFailedException("interrupted", false);
+        }
+    }
+
+    static NodeProbe of(RestClient client) {
+        return ofEach(List.of(client)).getFirst();
+    }
+
+    private static NodeProbe ask(RestClient client) {
+        try {
+            return read(client.send(PATH, RestClient.DEFAULT_PATIENCE, UnaryOperator.identity()));
+        } catch (RestClient.RequestFailedException | UnusableSettingException e) {
+            // Keeps the line with the cause, and drops the advice about --url.
+            return failed(String.valueOf(e.getMessage()).replaceFirst("(?s).*?\n  \\S+: ([^\n]*).*", "$1"));
+        } finally {
+            client.disconnect();
+        }
+    }
+
+    private static NodeProbe read(HttpResponse<byte[]> response) {
+        NodeProbe unidentified = failed("the server there does not identify itself, status " + response.statusCode());
+        try {
+            var node = RestClient.parse(response.body());
+            String run = node.path("run").asText();
+            return run.isEmpty()
+                    ? unidentified
+                    : new NodeProbe(run, node.path("cluster").asText(), "");
+        } catch (RestClient.RequestFailedException notJson) {
+            return unidentified;
+        }
+    }
+
+    private static NodeProbe failed(String failure) {
+        return new NodeProbe("", "", failure);
+    }
+
+    /** Whether both found the same process, or nodes with the same cluster id, as after a restart. */
+    boolean isOfSameCluster(NodeProbe other) {
+        return !run.isEmpty() && (run.equals(other.run) || cluster.equals(other.cluster));
+    }
+
+    /** Says what was found in place of a member. */
+    String mismatch() {
+        return run.isEmpty() ? failure : "another node answers there, or one that the cluster has not admitted";
+    }
+}

@@ -1,0 +1,38 @@
+package dev.gramme.tools.rest;
+
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+
+/**
+ * The members of the ring, or of both rings during a change, as a command can reach them. Commands must get the URLs of
+ * members from here: an advertised address may lead elsewhere from this machine, for example behind a tunnel.
+ *
+ * @param found in order of id; never empty. Use {@link RestClient#to} on the client that found them
+ * @param absent the reason for each of the others, by id
+ */
+public record RingMembers(List<MemberAddress> found, SortedMap<String, String> absent) {
+    /** What to do about absent members. */
+    public static final String REMEDY = "If they are running, run the command where their --advertise-http addresses"
+            + " lead to them (behind a port-forward: in a pod), or list a direct URL for each in --url";
+
+    /**
+     * Asks the nodes at {@code --url} for the members, and looks for each without sending credentials.
+     *
+     * @throws RestClient.RequestFailedException if no node answers at {@code --url}, or no member is found
+     */
+    public static RingMembers find(RestClient given) {
+        RingMembers members = new MemberSearch(given).run();
+        if (members.found.isEmpty()) {
+            throw new RestClient.RequestFailedException(describe(members.absent), false);
+        }
+        return members;
+    }
+
+    /** Names absent members with their reasons, and the remedy. */
+    public static String describe(SortedMap<String, String> absent) {
+        return absent.entrySet().stream()
+                .map(member -> member.getKey() + " (" + member.getValue() + ")")
+                .collect(Collectors.joining(", ", "no answer from ", ". " + REMEDY));
+    }
+}
