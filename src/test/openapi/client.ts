@@ -124,6 +124,7 @@ export async function useAll(baseUrl: string): Promise<string> {
   const backup = await client.GET("/v1/backup");
   const partition = backup.data?.owns[0] ?? 0;
   const page = await client.GET("/v1/backup/{partition}", { params: { path: { partition } }, parseAs: "blob" });
+  await client.GET("/v1/backup/catalogue", { parseAs: "blob" });
   await client.GET("/v1/backup/pages", { params: { query: { page: [`${partition}/root`] } }, parseAs: "blob" });
   const stamp = page.response.headers.get("Gramme-Stamp") ?? "any";
   const restored = await client.POST("/v1/restore", { params: { query: { stamp } }, body: page.data, ...asItIs });

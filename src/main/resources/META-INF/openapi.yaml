@@ -1384,6 +1384,8 @@ paths:
           description: The page.
           headers:
             Gramme-Next: {description: "The position of the next page. Absent on the last page.", schema: {type: string}}
+            Gramme-Copy: {description: "The state of the node's copy: `intact`, `receiving` while a ring change fills it, or `unchecked` while the disk may have been rolled back. Absent for hints.", schema: {type: string}}
+            Gramme-Source: {description: "The ids of the node and of its cluster, with a slash between them.", schema: {type: string}}
             Gramme-Root: {description: "The root of the Merkle tree over the keys and digests, in hexadecimal digits. Owners with the same root hold the same data. Absent if the node does not know it at the moment.", schema: {type: string}}
             Gramme-Stamp: {description: "The page's fence, a number that orders the tombstone purges of a partition: nothing on the page is older. Send it with the page to /v1/restore. If a partition has several pages, use the lowest.", schema: {type: integer}}
             Gramme-Epoch: {description: "The fence of the last purge that this node has carried out in the partition.", schema: {type: integer}}
@@ -1409,6 +1411,20 @@ paths:
           description: |
             The number of responses; then, for each, the status, the number of headers, their names and values, and the body. Each text and body is
             preceded by its length. All numbers are unsigned LEB128 varints.
+          content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Value"}}}
+        "400": {$ref: "#/components/responses/bad"}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/backup/catalogue:
+    get:
+      tags: [backup]
+      operationId: backupCatalogue
+      summary: Read a page of the node's catalogue
+      description: "`gramme backup` merges these pages if the members disagree about buckets. They include deleted tables, and the time at which each property was set."
+      parameters:
+        - {name: after, in: query, schema: {type: string}, description: "The last bucket of the previous page."}
+      responses:
+        "200":
+          description: The next buckets in the order of their names, encoded as between nodes. A page without buckets is the last.
           content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Value"}}}
         "400": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}

@@ -48,6 +48,7 @@ import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.backup.CopyState;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
@@ -574,6 +575,7 @@ public class MemoryNode
             return Uni.createFrom()
                     .item(new BackupReply(
                             ReplicaStatus.NOT_OWNER,
+                            CopyState.UNCHECKED,
                             new BackupPage(false, List.of(), false),
                             PurgeFence.NONE,
                             PurgeFence.NONE,
@@ -596,7 +598,8 @@ public class MemoryNode
         BackupPage page = new BackupPage(part != BackupSection.DIGESTS, records, complete);
         Long root = part == BackupSection.ROOT ? ROOT : null;
         return Uni.createFrom()
-                .item(new BackupReply(ReplicaStatus.OK, page, FENCE, PURGED_FENCE, CLUSTER_FENCE, root, List.of()));
+                .item(new BackupReply(
+                        ReplicaStatus.OK, CopyState.INTACT, page, FENCE, PURGED_FENCE, CLUSTER_FENCE, root, List.of()));
     }
 
     public synchronized void nextRestoreEndsAs(RestoreOutcome outcome) {

@@ -194,6 +194,7 @@ class ProbesTest {
             "/v1/backup get",
             "/v1/backup/{partition} get",
             "/v1/backup/pages get",
+            "/v1/backup/catalogue get",
             "/v1/backups/snapshots/{id} post",
             "/v1/backups/keys post put",
             "/v1/backups/reports post",

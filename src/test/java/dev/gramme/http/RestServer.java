@@ -163,7 +163,9 @@ public final class RestServer implements AutoCloseable {
         router.get("/v1/ring").handler(answer(ring::clientRing));
         router.get("/v1/ring/node").handler(answer(ring::nodeRun));
         router.get("/v1/cluster/members").handler(answer(cluster::members));
+        router.get("/v1/cluster/ring").handler(answer(cluster::ring));
         router.get("/v1/backup").handler(answer(backup::overview));
+        router.get("/v1/backup/catalogue").handler(answer(backup::catalogue));
         router.get("/v1/backup/pages").handler(answer(backup::pages));
         router.get("/v1/backup/:partition").handler(answer(http -> backup.page(http.pathParam("partition"), http)));
         router.post("/v1/backups/snapshots/:id").handler(answer(http -> control.snapshot(http.pathParam("id"), http)));

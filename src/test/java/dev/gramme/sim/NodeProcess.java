@@ -306,6 +306,7 @@ public final class NodeProcess {
         long asked = cluster.timeline().nowNanos();
         long request = requests.put(loop, outcome -> {
             cluster.leases().answered(command, outcome);
+            cluster.completeBackups().answered(this, command, outcome, asked);
             if (!Bucket.isStrong(command.key()) && !Bucket.isAboutIndexes(command.key())) {
                 cluster.acknowledgements().answered(node.id(), command, outcome, asked);
                 cluster.readability().answered(node.id(), command, outcome, asked);

@@ -25,6 +25,8 @@ public enum RareCase {
      * backup.
      */
     BACKUP_RESTORED_AFTER_PURGE,
+    BACKUP_COMPLETE_WITHOUT_A_MEMBER,
+    BACKUP_COMPLETE_DURING_RING_CHANGE,
     /** A read found a corrupt record. */
     CORRUPT_RECORD_READ,
     /** The scrub found a corrupt record before any read did. */

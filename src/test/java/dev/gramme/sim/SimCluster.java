@@ -20,12 +20,14 @@ import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.membership.Timings;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.tombstone.PurgeLimits;
+import dev.gramme.sim.backups.BackupSchedule;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.AvailabilityRule;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
 import dev.gramme.sim.checks.CachedStatesAreCurrent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClustersStayApart;
+import dev.gramme.sim.checks.CompleteBackupsHaveEverything;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.LeasesEndOnTime;
@@ -117,6 +119,8 @@ public final class SimCluster {
     private final ItemUpdatesCountOnce itemUpdates = new ItemUpdatesCountOnce();
     private final @Nullable BulkDeleter bulkDeleter;
     private final OlderPrograms olderPrograms;
+    private final BackupSchedule backups;
+    private final CompleteBackupsHaveEverything completeBackups = new CompleteBackupsHaveEverything(this);
     private final SimSites sites;
     private final @Nullable SimStatefulSet statefulSet;
     private final LocalWritesStayReadable localWrites = new LocalWritesStayReadable(this);
@@ -138,6 +142,7 @@ public final class SimCluster {
         this.history = new History(scenario.replicas(), scenario.maxUnforcedNanos());
         Randomness shape = random.fork("shape");
         this.pool = new NodePool(this, shape);
+        this.backups = new BackupSchedule(this);
         this.sites = new SimSites(this);
         this.statefulSet = scenario.hasPods() ? new SimStatefulSet(this) : null;
         this.workload = shape.pick(List.of(scenario.workload()));
@@ -325,6 +330,14 @@ public final class SimCluster {
 
     public Optional<SimStatefulSet> statefulSet() {
         return Optional.ofNullable(statefulSet);
+    }
+
+    public BackupSchedule backups() {
+        return backups;
+    }
+
+    public CompleteBackupsHaveEverything completeBackups() {
+        return completeBackups;
     }
 
     public SimSites sites() {
@@ -540,6 +553,7 @@ public final class SimCluster {
                 leases,
                 acknowledgements,
                 readability,
+                completeBackups,
                 ringChangeRules,
                 admittedWork,
                 cachedStates,

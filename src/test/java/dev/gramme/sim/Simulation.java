@@ -119,6 +119,7 @@ public final class Simulation {
         advance(SETTLE_NANOS);
         awaitCompletePartitions();
         Traffic traffic = new Traffic(cluster, streamed, this::report);
+        cluster.backups().begin();
         traffic.begin();
         ReplicaChanges replicaChanges = new ReplicaChanges(cluster, faultInjector.ringChanges());
         replicaChanges.begin();
@@ -134,6 +135,7 @@ public final class Simulation {
         cluster.statefulSet().ifPresent(set -> report(PodsFollowTheirSize.class, set.settleAndCheck()));
         advance(SETTLE_NANOS);
         traffic.finish();
+        cluster.backups().finish();
         advance(DRAIN_NANOS);
         faultInjector.ringChanges().awaitRemovals();
         traffic.awaitBackgroundWork();

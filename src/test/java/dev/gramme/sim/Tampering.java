@@ -15,12 +15,13 @@ import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.sim.backups.BackupTampering;
 import dev.gramme.sim.disk.SimMerkleTrees;
 import java.time.Duration;
 import java.util.List;
 
 /** The places at which a mutant changes what a node does. By default nothing is changed. */
-public interface Tampering {
+public interface Tampering extends BackupTampering {
     Tampering NONE = new Tampering() {};
 
     /** The actors with which a node starts after a crash. */

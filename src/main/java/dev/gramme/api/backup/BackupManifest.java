@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId tells the cluster from others of its name; null if it had no id yet
  * @param scope {@code cluster}, or {@code node} and the name of the only node that was read
- * @param unanswered the members that did not answer
+ * @param unanswered the members that did not answer, or did not deliver all their data
  * @param missing the partitions that no owner delivered
  * @param duringTransactions whether the backup may hold a part of a transaction; null in manifests of older versions
  * @param consistent whether its strong keys come from a snapshot, which holds every transaction whole or not at all
- * @param incomplete whether the command that made it has reported that states may be missing
+ * @param incomplete the verdict of the command that made it. Since 0.7: whether a partition has too few intact copies
  * @param endedLocally by the clock of the command's machine; the other times are the cluster's. Null before format 4
  * @param predecessors the earlier backups that would reveal a loss of data: the largest, and the last of each other
  *     cluster

@@ -42,8 +42,8 @@ import picocli.CommandLine.Option;
                     + " access keys. To continue an interrupted backup, run the same command again."
         },
         exitCodeList = {
-            "0:every partition is in the backup",
-            "4:the backup is incomplete; the messages and the manifest say what is missing"
+            "0:the backup is complete",
+            "4:the backup is incomplete, or --consistent could only make an ordinary one"
         })
 public final class BackupCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 64;
@@ -166,7 +166,9 @@ public final class BackupCommand extends ClientCommand {
                 run.report(overdueAfter(manifest));
             }
             print(outcome, manifest.isComplete() && keep != null ? prune(archive, lock, manifest, keep) : List.of());
-            return manifest.isComplete() ? ExitStatus.OK : ExitStatus.FAILED;
+            return manifest.isComplete() && manifest.content().consistent() == consistent
+                    ? ExitStatus.OK
+                    : ExitStatus.FAILED;
         }
     }
 
@@ -201,12 +203,13 @@ public final class BackupCommand extends ClientCommand {
                         outcome.newBytes(),
                         outcome.incomplete(),
                         Boolean.TRUE.equals(manifest.content().duringTransactions()),
-                        consistent,
+                        manifest.content().consistent(),
                         removed),
                 "backup " + manifest.name() + ": " + Units.count(manifest.keyCount(), "record") + ", "
                         + Units.bytes(manifest.bytes()) + "; new: "
                         + Units.count(outcome.newFiles(), "file") + ", " + Units.bytes(outcome.newBytes())
-                        + (consistent ? "; consistent" : "")
+                        + (manifest.content().consistent() ? "; consistent" : "")
+                        + (manifest.isComplete() ? "" : "; incomplete")
                         + (removed.isEmpty() ? "" : "; removed " + Units.count(removed.size(), "old backup")) + "\n");
     }
 

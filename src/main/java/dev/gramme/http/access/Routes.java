@@ -121,6 +121,7 @@ public final class Routes {
         declare("/v1/cluster/scrub", Map.of("GET", Need.METRICS, "POST", Need.ADMIN, "DELETE", Need.ADMIN));
 
         declare("/v1/backup", Map.of("GET", Need.ADMIN));
+        declare("/v1/backup/catalogue", Map.of("GET", Need.ADMIN));
         declare("/v1/backup/pages", Map.of("GET", Need.ADMIN));
         declare("/v1/backup/{partition}", Map.of("GET", Need.ADMIN));
         declare("/v1/backups/snapshots/{id}", Map.of("POST", Need.ADMIN));

@@ -1,16 +1,13 @@
 package dev.gramme.protocol.backup;
 
 import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -18,18 +15,14 @@ import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.hints.Hints;
-import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -48,20 +41,8 @@ import java.util.function.Supplier;
 public final class BackupReader {
     /** The approximate size of the states in one page; a single state may be larger. */
     static final int PAGE_BYTES = 256 << 10;
-    /**
-     * Hints of a partition for one owner that a page holds; if there are more, the page is marked as not complete.
-     * Those that the backup finds in the states of this node do not count.
-     */
-    static final int MAX_HINTS = 4_096;
-
-    /** No more hints for an owner are read beyond this size. */
-    static final long MAX_HINT_BYTES = 1 << 20;
-
-    private static final int FIRST_HINTS = 32;
     /** The cost of a key in addition to its state, as the size of a state with the same cost. */
     private static final int KEY_COST_BYTES = 128;
-
-    private record HintPage(List<Hints.Hint> hints, boolean all) {}
 
     private record Waiting(BackupRequest asked, Consumer<BackupReply> client) {}
 
@@ -137,7 +118,7 @@ public final class BackupReader {
         Ring ring = clusterState.view().topology().settled();
         int partition = asked.partition();
         boolean isOfOwner = asked.section() != BackupSection.HINTS;
-        if (partition < 0 || partition >= ring.partitions() || (isOfOwner && !ring.owns(self, partition))) {
+        if (partition < 0 || partition >= ring.partitions() || (isOfOwner && !clusterState.owns(self, partition))) {
             then.accept(BackupReply.refused(ReplicaStatus.NOT_OWNER), context);
             return;
         }
@@ -169,7 +150,11 @@ public final class BackupReader {
             }
             case HINTS -> {
                 PurgeFence fence = clusterState.purgeFences().promisedFence(partition);
-                reply.accept(() -> answer(partition, hinted(partition, ring), fence, context), context);
+                HintScan scan =
+                        new HintScan(hints, partition, key -> store.read(partition, key), ring.owns(self, partition));
+                reply.accept(
+                        () -> answer(partition, scan.page(asked.after(), HintScan.PAGE_BYTES), fence, context),
+                        context);
             }
         }
     }
@@ -199,7 +184,15 @@ public final class BackupReader {
         PurgeFence dated =
                 onlyMembersHoldData ? PurgeFence.ofBackup(context.now().confirmedMillis()) : PurgeFence.NONE;
         PurgeFence purgedFence = context.cluster().purgeFences().purgedFence(partition);
-        return new BackupReply(ReplicaStatus.OK, page, fence, purgedFence, dated, null, List.of());
+        return new BackupReply(
+                ReplicaStatus.OK,
+                CopyState.of(self, partition, view),
+                page,
+                fence,
+                purgedFence,
+                dated,
+                null,
+                List.of());
     }
 
     private BackupReply tree(BackupRequest asked, EventContext context) {
@@ -219,57 +212,8 @@ public final class BackupReader {
     /** Answers what an owner has read, unless the partition is incomplete or lost. */
     private BackupReply complete(int partition, BackupPage page, PurgeFence fence, EventContext context) {
         // Checked after the page was read, so that every earlier loss is known.
-        if (incompletePartitions.isIncomplete(partition)) {
-            return BackupReply.refused(ReplicaStatus.INCOMPLETE);
-        }
-        return incompletePartitions.isDamaged(partition)
-                ? BackupReply.refused(ReplicaStatus.DAMAGED)
-                : answer(partition, page, fence, context);
-    }
-
-    /**
-     * Leaves out hints that point to states which this node holds as an owner, because the backup reads those anyway.
-     */
-    private BackupPage hinted(int partition, Ring ring) {
-        boolean isOwner = ring.owns(self, partition);
-        SortedMap<Key, VersionSet> states = new TreeMap<>();
-        boolean complete = true;
-        for (NodeId owner : hints.counts().keySet()) {
-            HintPage kept = hintPage(owner, partition, isOwner);
-            complete &= kept.all();
-            for (Hints.Hint hint : kept.hints()) {
-                VersionSet state = hint.state();
-                // A hint without a state refers to the state in this node's own store.
-                if (state.isEmpty()) {
-                    state = store.read(partition, hint.key());
-                }
-                if (!state.isEmpty()) {
-                    states.merge(hint.key(), state, VersionSet::merge);
-                }
-            }
-        }
-        List<Message.KeyState> keyStates = new ArrayList<>(states.size());
-        states.forEach((key, state) -> keyStates.add(new Message.KeyState(key, StateDigest.of(state), state)));
-        return new BackupPage(true, keyStates, complete);
-    }
-
-    /**
-     * A read of hints can't continue where the last one ended. So each attempt reads more of them, as long as they are
-     * small.
-     */
-    private HintPage hintPage(NodeId owner, int partition, boolean isOwner) {
-        for (int limit = FIRST_HINTS; ; limit *= 4) {
-            List<Hints.Hint> found = hints.first(owner, partition, limit);
-            boolean isAll = found.size() < limit;
-            List<Hints.Hint> kept = found.stream()
-                    .filter(hint -> !isOwner || !hint.state().isEmpty())
-                    .toList();
-            long bytes = kept.stream()
-                    .mapToLong(hint -> StateCodec.sizeHint(hint.state()))
-                    .sum();
-            if (isAll || kept.size() >= MAX_HINTS || bytes > MAX_HINT_BYTES) {
-                return new HintPage(kept, isAll);
-            }
-        }
+        ReplicaStatus status =
+                CopyState.status(self, partition, context.cluster().view().topology(), incompletePartitions);
+        return status == ReplicaStatus.OK ? answer(partition, page, fence, context) : BackupReply.refused(status);
     }
 }

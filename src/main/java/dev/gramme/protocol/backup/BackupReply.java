@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Once a tombstone has been purged, restoring an older copy of its key would bring the deleted value back. So the
  * page comes with fences, by which a later restore can tell whether it is too old.
  *
- * @param status OK; NOT_OWNER if the node does not own the partition by the settled ring, or lacks the snapshot that
+ * @param status OK; NOT_OWNER if the node does not own the partition in either ring, or lacks the snapshot that
  *     was asked for; STORAGE_BROKEN if it can't read its store; INCOMPLETE if it may have lost some of the partition.
  *     Without OK the page is empty
  * @param fence the fence under which the page was read; a restore compares it with those of later purges
@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupReply(
         ReplicaStatus status,
+        CopyState copy,
         BackupPage page,
         PurgeFence fence,
         PurgeFence purgedFence,
@@ -35,13 +36,14 @@ public record BackupReply(
     /** The same with what is known of the tree, if the node did not refuse. */
     BackupReply with(@Nullable Long knownRoot, List<Long> knownLeaves) {
         return status == ReplicaStatus.OK
-                ? new BackupReply(status, page, fence, purgedFence, dated, knownRoot, knownLeaves)
+                ? new BackupReply(status, copy, page, fence, purgedFence, dated, knownRoot, knownLeaves)
                 : this;
     }
 
     static BackupReply refused(ReplicaStatus status) {
         return new BackupReply(
                 status,
+                CopyState.UNCHECKED,
                 new BackupPage(false, List.of(), false),
                 PurgeFence.NONE,
                 PurgeFence.NONE,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * backups store them in files, and a restore sends them back.
  *
  * <p>A page is encoded as its format (1 byte), a flag whether there are states, the number of keys, each key (bucket,
- * name, and state or digest), a flag false if more keys follow on the next page or, for hints, if some are missing, and
+ * name, and state or digest), a flag false if more keys follow on the next page, and
  * the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced values.
  *
  * <p>A page has the oldest format that can express it, so that older versions can read as many pages as possible:
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param states whether the keys have states; otherwise they have only digests
  * @param keyStates in the order of keys, without duplicates
- * @param complete false if more keys follow on the next page or, for hints, if some are missing
+ * @param complete false if more keys follow on the next page
  */
 public record BackupPage(boolean states, List<Message.KeyState> keyStates, boolean complete) {
     /** The newest format. */

@@ -6,6 +6,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.HintedStates;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The store of the hints that this node keeps for other nodes (DeCandia et al. 2007, 4.6), apart from its own data.
@@ -38,6 +39,21 @@ public interface Hints extends HintedStates {
      */
     default List<Hint> first(NodeId owner, int partition, int limit) {
         return next(owner, partition, limit, Long.MAX_VALUE);
+    }
+
+    /**
+     * Returns the keys of the next {@code limit} hints for {@code owner}, in the order of {@link Key#compareEncoded}.
+     *
+     * @param after null for the first keys
+     * @throws dev.gramme.protocol.core.UnreadableException as {@link #first}
+     */
+    default List<Key> keys(NodeId owner, int partition, @Nullable Key after, int limit) {
+        return first(owner, partition, Integer.MAX_VALUE).stream()
+                .map(Hint::key)
+                .filter(key -> after == null || key.compareEncoded(after) > 0)
+                .sorted(Key::compareEncoded)
+                .limit(limit)
+                .toList();
     }
 
     /** Whether this node keeps any hint of the partition, or may after a crash. */

@@ -266,8 +266,11 @@ public final class HintStore implements Hints {
         return ids.stream().sorted().distinct().limit(limit).toList();
     }
 
-    /** @param after null for the first keys */
-    List<Key> keys(NodeId owner, int partition, @Nullable Key after, int limit) {
+    @Override
+    public List<Key> keys(NodeId owner, int partition, @Nullable Key after, int limit) {
+        if (!hasAny(owner, partition)) {
+            return List.of();
+        }
         List<HintId> ids = after == null
                 ? firstIds(owner, partition, limit)
                 : idsFrom(new HintId(owner, partition, after), limit + 1);

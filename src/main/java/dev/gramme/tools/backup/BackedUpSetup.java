@@ -25,21 +25,31 @@ record BackedUpSetup(ClusterSetup setup, @Nullable String accessKeys) {
     static final String KEYS_PATH = "/v1/backups/keys";
 
     /** @param last of the same cluster. Its access keys stand in if the current ones can't be read */
-    static BackedUpSetup read(RestClient nodes, BackupOverview overview, boolean isEncrypted, @Nullable Manifest last) {
+    static BackedUpSetup read(MemberSurvey members, boolean isEncrypted, @Nullable Manifest last) {
+        BackupOverview overview = members.overview();
         List<AccessKeyList.Key> listed =
                 last != null && last.content().setup() instanceof ClusterSetup before ? before.accessKeys() : List.of();
         String secrets = last == null ? null : last.content().accessKeys();
-        try {
-            if (overview.filters()) {
-                listed = nodes.get("/v1/keys", AccessKeyList.class).keys();
-                secrets = isEncrypted && !listed.isEmpty() ? secrets(nodes) : null;
+        String failure = null;
+        // A member that is cut off refuses to give out the secrets.
+        for (BackupSource source : members.sources().stream()
+                .filter(each -> each.overview().filters())
+                .toList()) {
+            try {
+                listed = source.client().get("/v1/keys", AccessKeyList.class).keys();
+                secrets = isEncrypted && !listed.isEmpty() ? secrets(source.client()) : null;
+                failure = null;
+                break;
+            } catch (RestClient.RequestFailedException e) {
+                failure = e.getMessage();
             }
-        } catch (RestClient.RequestFailedException e) {
+        }
+        if (failure != null) {
             System.err.println("gramme: warning: can't read the access keys, so this backup has "
-                    + (secrets == null ? "none" : "those of the last one") + ": " + e.getMessage());
+                    + (secrets == null ? "none" : "those of the last one") + ": " + failure);
         }
         Map<String, String> zones = new TreeMap<>();
-        nodes.get("/v1/cluster/members", Members.class).members().stream()
+        members.sources().getFirst().client().get("/v1/cluster/members", Members.class).members().stream()
                 .filter(Member::inRing)
                 .forEach(member -> zones.put(member.id(), Objects.requireNonNullElse(member.zone(), "")));
         return new BackedUpSetup(new ClusterSetup(zones, overview.keyBytes(), overview.valueBytes(), listed), secrets);

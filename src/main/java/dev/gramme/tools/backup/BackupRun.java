@@ -1,10 +1,14 @@
 package dev.gramme.tools.backup;
 
+import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Units;
+import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.ProgressLine;
@@ -12,7 +16,6 @@ import dev.gramme.tools.Workers;
 import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Location;
-import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RingMembers;
 import java.io.IOException;
@@ -21,15 +24,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
+import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * the data files, and finally writes the {@link Manifest}, without which the backup does not exist.
  *
  * <p>With {@code --consistent}, the keys of strong buckets are read from snapshots that the members take together
- * ({@link SnapshotClient}), so that no transaction is half in the backup. If a snapshot fails, it is taken again.
+ * ({@link SnapshotClient}), so that no transaction is half in the backup. If a snapshot fails, it is taken again,
+ * and in the end an ordinary backup is made instead.
  *
  * <p>The manifest may reuse the files of earlier backups in the same archive.
  */
@@ -49,6 +51,8 @@ public final class BackupRun {
     private static final long SECOND_TRY_MILLIS = 2_000;
     /** Enough attempts to wait until a snapshot that a killed backup has left on the nodes expires. */
     private static final int MAX_SNAPSHOT_ATTEMPTS = 8;
+    /** A change that does not end within seconds may take hours. */
+    private static final int MAX_ATTEMPTS_IN_RING_CHANGE = 5;
 
     private static final long FIRST_SNAPSHOT_PAUSE_MILLIS = 250;
     private static final long MAX_SNAPSHOT_PAUSE_MILLIS = 16_000;
@@ -66,21 +70,22 @@ public final class BackupRun {
     private final long beganNanos = System.nanoTime();
     private final LongAdder fetched = new LongAdder();
     private final ProgressLine line = new ProgressLine();
-    /** The members that did not answer while some partition was read. */
-    private final SortedSet<String> unanswered = new TreeSet<>();
+    /** Before the members were asked for their rings, buckets and hints. */
+    private final Instant beganLocally;
+
+    private final BackedUpBuckets buckets = new BackedUpBuckets();
+    /** Why nodes did not answer, by their ids. */
+    private final Map<String, String> absences = new TreeMap<>();
     /** The sizes of the new files, by their names. */
     private final Map<String, Long> created = new TreeMap<>();
 
     /** The partitions to back up. */
     private final BitSet wanted = new BitSet();
 
-    /** The members that answered the last {@link #askMembers}. */
-    private List<BackupSource> sources;
+    private MemberSurvey members;
 
-    /** The cluster's name, ring and buckets, as one member has reported them. */
+    /** The cluster's name and settings, as one member has reported them. */
     private BackupOverview overview;
-
-    private boolean hasAllMembers;
 
     /** @param incomplete the partitions that may lack states */
     public record Outcome(Manifest manifest, long newFiles, long newBytes, List<Integer> incomplete) {}
@@ -95,8 +100,10 @@ public final class BackupRun {
         this.archive = archive;
         this.nodeAlone = nodeAlone;
         this.concurrency = concurrency;
-        this.sources = askMembers();
-        this.overview = sources.getFirst().overview();
+        this.beganLocally = localClock.instant();
+        this.members = survey();
+        this.overview = members.overview();
+        use(members);
         if (nodeAlone) {
             overview.owns().forEach(wanted::set);
         } else {
@@ -117,32 +124,31 @@ public final class BackupRun {
                 .toList();
         List<String> predecessors =
                 lastWhole == null ? List.of() : history.predecessorsAfter(lastWhole, overview.clusterId());
-        BackedUpSetup setup = BackedUpSetup.read(
-                sources.getFirst().client(), overview, archive.isEncrypted(), own.isEmpty() ? null : own.getLast());
+        BackedUpSetup setup = BackedUpSetup.read(members, archive.isEncrypted(), own.isEmpty() ? null : own.getLast());
         discardUploads();
         PreviousBackup previous = new PreviousBackup(archive, isFull ? List.of() : own, began);
-        ParallelBackup backup = isConsistent
+        Optional<ParallelBackup> ofSnapshot = isConsistent
                 ? copySnapshot(previous, previous.lastFiles().findAny().isEmpty(), lock)
-                : copy(previous);
+                : Optional.empty();
+        ParallelBackup backup = ofSnapshot.isPresent() ? ofSnapshot.get() : copy(previous);
         line.end(backup.progress());
         if (!archive.location().sync(DataFiles.FOLDER)) {
             System.err.println("gramme: warning: the file system of " + archive + " can't fsync directories."
                     + " If its machine loses power in the next minute, back up again");
         }
-        // The partitions whose owners changed during the read, and those that no owner delivered.
-        BitSet incomplete = backup.moved();
+        BitSet incomplete = backup.ofTooFewOwners();
         incomplete.or(backup.missing(wanted));
         Manifest manifest = new Manifest(
                 Manifest.nameAfter(history.names(), began),
                 content(
                         backup,
                         new Context(began, predecessors, setup),
-                        isConsistent,
-                        !incomplete.isEmpty() || backup.hintsMissing()));
+                        ofSnapshot.isPresent(),
+                        !incomplete.isEmpty()));
         deleteCreatedExcept(manifest.fileNames(), lock);
         publish(manifest, lock);
         previous.deleteSummaries();
-        warn(manifest, backup, backup.missing(wanted));
+        warn(manifest);
         return new Outcome(
                 manifest,
                 created.size(),
@@ -153,7 +159,7 @@ public final class BackupRun {
     /** Returns the median of the members' times, or this machine's if that is about the same. */
     private Instant now() {
         Instant local = localClock.instant();
-        List<Instant> times = sources.stream()
+        List<Instant> times = members.sources().stream()
                 .flatMap(source -> source.now().stream())
                 .sorted()
                 .toList();
@@ -171,7 +177,7 @@ public final class BackupRun {
                     "gramme: warning: this machine's clock shows " + localClock.instant() + ", and the cluster's "
                             + began + ". The backup gets the cluster's time. Set the clock that is wrong");
         }
-        return began;
+        return began.minus(Duration.between(beganLocally, localClock.instant()));
     }
 
     private boolean isOfThisCluster(Manifest earlier) {
@@ -211,12 +217,12 @@ public final class BackupRun {
         if (!again.isEmpty()) {
             // Perhaps the ring changed, or a node was restarting: try once more, with the current members.
             Thread.sleep(SECOND_TRY_MILLIS);
-            // If everything is read again, it no longer matters which members were missing the first time.
-            if (again.equals(wanted)) {
-                unanswered.clear();
+            try {
+                use(survey());
+                read(backup);
+            } catch (RestClient.RequestFailedException e) {
+                System.err.println("gramme: warning: can't look for the members again: " + e.getMessage());
             }
-            sources = askMembers();
-            read(backup);
         }
         return backup;
     }
@@ -225,7 +231,7 @@ public final class BackupRun {
      * Reads the partitions that {@code backup} does not have completely yet. Returns those that are still incomplete.
      */
     private BitSet read(ParallelBackup backup) throws IOException, InterruptedException {
-        BitSet again = backup.run(wanted, sources, hasAllMembers, concurrency, () -> line.show(backup.progress()));
+        BitSet again = backup.run(wanted, members, concurrency, () -> line.show(backup.progress()));
         created.putAll(backup.newFiles());
         return again;
     }
@@ -236,22 +242,21 @@ public final class BackupRun {
      * fetches only the changes since.
      *
      * @param isFirst whether there are no chains to continue
+     * @return empty if all attempts have failed
      */
-    private ParallelBackup copySnapshot(PreviousBackup previous, boolean isFirst, Location.Lock lock)
+    private Optional<ParallelBackup> copySnapshot(PreviousBackup previous, boolean isFirst, Location.Lock lock)
             throws IOException, InterruptedException {
         boolean needsOrdinaryCopy = isFirst;
         Backoff pauses = new Backoff(FIRST_SNAPSHOT_PAUSE_MILLIS, MAX_SNAPSHOT_PAUSE_MILLIS);
         for (int attempt = 1; ; attempt++) {
             if (needsOrdinaryCopy) {
-                sources = askMembers();
+                use(survey());
                 copy(previous);
             }
-            unanswered.clear();
-            sources = askMembers();
-            overview = sources.getFirst().overview();
+            use(survey());
             ParallelBackup backup = new ParallelBackup(archive, overview.partitions(), previous, fetched);
             Optional<Objection> failure;
-            try (SnapshotClient snapshot = new SnapshotClient(sources)) {
+            try (SnapshotClient snapshot = new SnapshotClient(members.sources())) {
                 failure = snapshot.take();
                 // For the next attempt: if the snapshot was taken but fails later, the read may have been too long for
                 // it.
@@ -262,13 +267,15 @@ public final class BackupRun {
                 }
             }
             if (failure.isEmpty()) {
-                return backup;
+                return Optional.of(backup);
             }
             // Keeps the files that the next attempt can build on.
             deleteCreatedExcept(previous.lastFiles(), lock);
-            if (attempt == MAX_SNAPSHOT_ATTEMPTS) {
-                throw new IOException("no consistent backup was made: "
-                        + failure.get().reason() + ". Try again later, or without --consistent");
+            if (attempt >= (members.choice().isRingChanging() ? MAX_ATTEMPTS_IN_RING_CHANGE : MAX_SNAPSHOT_ATTEMPTS)) {
+                System.err.println("gramme: no consistent backup was made: "
+                        + failure.get().reason() + ". Making an ordinary one instead");
+                use(survey());
+                return Optional.empty();
             }
             System.err.println(
                     "gramme: the snapshot has failed: " + failure.get().reason() + ". Trying again");
@@ -276,44 +283,30 @@ public final class BackupRun {
         }
     }
 
-    /** Returns the members of the ring that answer, and notes whether these are all. */
-    private List<BackupSource> askMembers() {
-        hasAllMembers = !nodeAlone;
-        if (nodeAlone) {
-            return List.of(new BackupSource(restClient.to(restClient.urls().getFirst()), fetched));
-        }
-        List<BackupSource> answering = new ArrayList<>();
-        RingMembers members = RingMembers.find(restClient);
-        if (!members.absent().isEmpty()) {
-            System.err.println("gramme: " + RingMembers.describe(members.absent()));
-            unanswered.addAll(members.absent().keySet());
-            hasAllMembers = false;
-        }
-        for (MemberAddress member : members.found()) {
-            try {
-                answering.add(new BackupSource(restClient.to(member.url()), fetched));
-            } catch (RestClient.RequestFailedException e) {
-                unanswered.add(member.id());
-                hasAllMembers = false;
-            }
-        }
-        if (answering.isEmpty()) {
+    private MemberSurvey survey() {
+        return nodeAlone
+                ? MemberSurvey.ofNode(restClient.to(restClient.urls().getFirst()), fetched)
+                : MemberSurvey.ofCluster(restClient, fetched);
+    }
+
+    private void use(MemberSurvey found) {
+        if (overview.clusterId() instanceof String id
+                && !id.equals(found.overview().clusterId())) {
             throw new RestClient.RequestFailedException(
-                    "no member of the ring answers at its advertised address. Check the addresses with 'gramme status'",
-                    false);
+                    "another cluster now answers at --url than when the backup began", false);
         }
-        // The first one describes the cluster, so it should know the id and run the newest version.
-        answering.sort(
-                Comparator.comparing((BackupSource source) -> source.overview().clusterId() == null)
-                        .thenComparing(source -> !source.overview().filters()));
-        return answering;
+        members = found;
+        overview = found.overview();
+        absences.putAll(found.absences());
+        buckets.add(found.sources());
     }
 
     private BackupManifest content(ParallelBackup backup, Context context, boolean isConsistent, boolean isIncomplete) {
+        List<Bucket> merged = buckets.list(members.choice().ring());
         // Without a snapshot, a transaction that ran during the backup may be in it only in part.
         boolean duringTransactions = !isConsistent
-                && overview.buckets().stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
-                && sources.stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos));
+                && merged.stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
+                && members.sources().stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos));
         List<BackupManifest.File> files = backup.files();
         return new BackupManifest(
                 Manifest.FORMAT,
@@ -328,10 +321,10 @@ public final class BackupRun {
                 overview.ringVersion(),
                 files.stream().mapToLong(BackupManifest.File::keysInAll).sum(),
                 files.stream().mapToLong(BackupManifest.File::bytesInAll).sum(),
-                overview.buckets(),
-                List.copyOf(unanswered),
+                merged,
+                backup.members(PartitionRead::lacking),
                 backup.missing(wanted).stream().boxed().toList(),
-                backup.warnings(),
+                warnings(backup),
                 duringTransactions,
                 isConsistent,
                 isIncomplete,
@@ -376,7 +369,7 @@ public final class BackupRun {
      * if one of them hears of it.
      */
     public void report(Duration overdueAfter) {
-        for (BackupSource source : sources) {
+        for (BackupSource source : members.sources()) {
             try {
                 source.client().post("/v1/backups/reports?overdueAfter=" + overdueAfter.toSeconds(), LastBackup.class);
             } catch (RestClient.RequestFailedException olderOrAway) {
@@ -385,31 +378,50 @@ public final class BackupRun {
         }
     }
 
-    private void warn(Manifest manifest, ParallelBackup backup, BitSet missing) {
+    private void warn(Manifest manifest) {
         if (Boolean.TRUE.equals(manifest.content().duringTransactions())) {
             System.err.println(
                     "gramme: transactions ran during this backup or just before it, so it may hold a part of one."
                             + " To prevent that, add --consistent");
         }
-        backup.warnings().forEach(warning -> System.err.println("gramme: " + warning));
-        if (!unanswered.isEmpty()) {
-            System.err.println("gramme: no answer from " + String.join(", ", unanswered)
-                    + ". Records that no other node has are missing from this backup");
+        manifest.content().warnings().forEach(warning -> System.err.println("gramme: " + warning));
+    }
+
+    private List<String> warnings(ParallelBackup backup) {
+        List<String> warnings = new ArrayList<>(backup.warnings());
+        buckets.warning().ifPresent(warnings::add);
+        List<String> lacking = backup.members(PartitionRead::lacking);
+        SortedMap<String, String> silent = new TreeMap<>(absences);
+        silent.keySet().retainAll(lacking);
+        if (!silent.isEmpty()) {
+            warnings.add(RingMembers.describe(silent));
         }
+        members.choice()
+                .refused()
+                .forEach((node, reason) ->
+                        warnings.add(node + " is left out, because " + reason + ". Run 'gramme doctor'"));
+        if (!lacking.isEmpty()) {
+            warnings.add(
+                    "records that exist only on " + String.join(", ", lacking) + " may be missing from this backup");
+        }
+        BitSet missing = backup.missing(wanted);
         if (!missing.isEmpty()) {
-            System.err.println("gramme: partitions " + missing
+            warnings.add("partitions " + missing
                     + " could not be read from any owner and are missing from this backup; the reasons are"
                     + " above. Run the same command again to fetch them");
         }
-        if (!backup.moved().isEmpty()) {
-            System.err.println("gramme: the owners of partitions " + backup.moved()
-                    + " changed during the backup, so some of their records may be missing. Run another backup"
-                    + " when the ring has settled");
+        int tooFew = backup.ofTooFewOwners().cardinality();
+        if (tooFew > 0 && !nodeAlone) {
+            backup.members(read -> read.copies(CopyState.UNCHECKED))
+                    .forEach(
+                            member -> warnings.add(
+                                    member
+                                            + " does not count, because no other member has confirmed since its start that its disk is current"));
+            warnings.add(
+                    "this backup is incomplete, because fewer than half of the owners of "
+                            + Units.count(tooFew, "partition")
+                            + " delivered an intact copy. A restore uses it only with --backup. Back up again when more members answer");
         }
-        if (backup.hintsMissing()) {
-            System.err.println(
-                    "gramme: some hints could not be read, so recent writes may be missing. Run another backup when"
-                            + " the hints are delivered");
-        }
+        return warnings;
     }
 }

@@ -4,8 +4,10 @@ import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.PartitionRoot;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.backup.CopyState;
 import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.backup.PageFences;
 import dev.gramme.protocol.backup.snapshot.SnapshotAttempt;
@@ -21,11 +23,13 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BinaryOperator;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +66,9 @@ final class BackupSource {
     /** The combined fences of all pages, for each partition. */
     private final Map<Integer, PageFences> fences = new ConcurrentHashMap<>();
 
+    /** The worst state of the copy in any answer, for each partition. */
+    private final Map<Integer, CopyState> copies = new ConcurrentHashMap<>();
+
     private final RecentRoots recentRoots;
     private final LongSupplier nanoClock;
     /**
@@ -86,20 +93,8 @@ final class BackupSource {
 
     /** The node can't deliver what was asked of it. The message is shown to the user. */
     static final class UnavailableException extends Exception {
-        private final boolean notOwner;
-
         UnavailableException(String message) {
-            this(message, false);
-        }
-
-        private UnavailableException(String message, boolean notOwner) {
             super(message);
-            this.notOwner = notOwner;
-        }
-
-        /** Whether the node has handed the partition off since it reported what it owns. */
-        boolean isNotOwner() {
-            return notOwner;
         }
     }
 
@@ -116,12 +111,12 @@ final class BackupSource {
 
     BackupSource(RestClient node, LongAdder fetchedBytes, LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
-        this.recentRoots = new RecentRoots(node, nanoClock);
         this.hintsCheckedNanos = nanoClock.getAsLong();
         this.node = node;
         this.fetchedBytes = fetchedBytes;
         this.overview = askOverview();
         this.overviewNanos = nanoClock.getAsLong();
+        this.recentRoots = new RecentRoots(node, nanoClock, answer -> isSameNode(identityOf(answer)));
         this.pages = new PageClient(node, overview.pages());
         this.hasHints = overview.hints() > 0;
         overview.owns().forEach(owns::set);
@@ -129,6 +124,22 @@ final class BackupSource {
 
     String id() {
         return overview.node();
+    }
+
+    NodeId nodeId() {
+        return new NodeId(id());
+    }
+
+    /** As in the header {@code Gramme-Source}. */
+    private static String identityOf(BackupOverview answer) {
+        return answer.node() + "/" + Objects.requireNonNullElse(answer.clusterId(), "");
+    }
+
+    /** A cluster may get its id during the backup. */
+    private boolean isSameNode(String identity) {
+        return overview.clusterId() == null
+                ? identity.startsWith(identityOf(overview))
+                : identity.equals(identityOf(overview));
     }
 
     /** Returns what the node reported: the cluster's name, Q, N, the ring's version and the buckets' properties. */
@@ -200,8 +211,9 @@ final class BackupSource {
 
     private void checkHints() {
         try {
-            hasHints = askOverview().hints() > 0;
-            hintsKnown = true;
+            BackupOverview current = askOverview();
+            hasHints = current.hints() > 0;
+            hintsKnown = isSameNode(identityOf(current));
         } catch (RestClient.RequestFailedException seenAgain) {
             // The next request for hints shows what is wrong with the node.
             hintsKnown = false;
@@ -257,7 +269,7 @@ final class BackupSource {
     /** Asks for the leaves of the partition's Merkle tree. */
     long[] leaves(int partition) throws UnavailableException {
         PageClient.Answer answer = fetch(PageRequest.of(partition, "leaves"));
-        noteFences(partition, fencesIn(answer.headers()));
+        noteHeaders(partition, answer);
         long[] leaves = new long[MerkleTree.LEAVES];
         if (answer.body().length == leaves.length * Long.BYTES) {
             ByteBuffer.wrap(answer.body()).asLongBuffer().get(leaves);
@@ -283,12 +295,30 @@ final class BackupSource {
         return new Cursor(new PageRequest(partition, "digests", LeafRanges.text(leaves), KeyFilter.Kind.ALL, ""));
     }
 
-    /** Reads the hints for keys of the partition. A consistent backup leaves out those for strong keys. */
-    BackupPage hints(int partition) throws UnavailableException {
-        BackupPage page = page(partition, fetch(PageRequest.of(partition, "hints")));
-        return snapshot == null
-                ? page
-                : new BackupPage(true, SnapshotAttempt.withoutStrongKeys(page.keyStates()), page.complete());
+    /** @param next the position of the next page; empty after the last one */
+    record HintPage(List<Message.KeyState> hints, boolean isLast, String next) {}
+
+    /**
+     * Reads hints for keys of the partition. A consistent backup leaves out those for strong keys.
+     *
+     * @param previous null for the first page
+     */
+    HintPage hints(int partition, @Nullable HintPage previous) throws UnavailableException {
+        if (previous != null && previous.next.isEmpty()) {
+            throw new UnavailableException(id() + ": it has more than one page of them, and runs a version before 0.7");
+        }
+        PageClient.Answer answer =
+                fetch(PageRequest.of(partition, "hints").next(previous == null ? "" : previous.next));
+        BackupPage page = page(partition, answer);
+        return new HintPage(
+                snapshot == null ? page.keyStates() : SnapshotAttempt.withoutStrongKeys(page.keyStates()),
+                page.complete(),
+                answer.header("Gramme-Next"));
+    }
+
+    /** Returns the worst state that the node has reported for its copy since {@link #beginAttempt}. */
+    CopyState copy(int partition) {
+        return copies.getOrDefault(partition, CopyState.INTACT);
     }
 
     /** Returns the combined fences of the partition's pages that were read since {@link #beginAttempt}. */
@@ -299,6 +329,7 @@ final class BackupSource {
     /** Begins another attempt to read the partition, and forgets the fences of the previous one. */
     void beginAttempt(int partition) {
         fences.remove(partition);
+        copies.remove(partition);
     }
 
     /** Iterates over states, and fetches the next page when it is needed. */
@@ -366,13 +397,25 @@ final class BackupSource {
                 PurgeFence.of(answer.firstValueAsLong("Gramme-Dated").orElse(0)));
     }
 
+    private void noteHeaders(int partition, PageClient.Answer answer) throws UnavailableException {
+        String source = answer.header("Gramme-Source");
+        if (!source.isEmpty() && !isSameNode(source)) {
+            throw new UnavailableException(id() + " has given way to another node or volume: " + source);
+        }
+        noteFences(partition, fencesIn(answer.headers()));
+        copies.merge(
+                partition,
+                CopyState.parse(answer.header("Gramme-Copy")),
+                BinaryOperator.maxBy(Comparator.naturalOrder()));
+    }
+
     private void noteFences(int partition, PageFences ofAnswer) {
         fences.merge(partition, ofAnswer, PageFences::with);
     }
 
     /** Decodes an answer, and adds its fences to those of the partition. */
     private BackupPage page(int partition, PageClient.Answer answer) throws UnavailableException {
-        noteFences(partition, fencesIn(answer.headers()));
+        noteHeaders(partition, answer);
         try {
             return BackupPage.decode(answer.body());
         } catch (MalformedException e) {
@@ -391,7 +434,6 @@ final class BackupSource {
             throw new UnavailableException(before.error());
         }
         String error = "";
-        boolean notOwner = false;
         boolean isSilent = false;
         int waits = 0;
         for (int tries = 1; tries <= TRIES; tries++) {
@@ -411,7 +453,6 @@ final class BackupSource {
                     continue;
                 }
                 if (answer.status() < 500) {
-                    notOwner = ProblemText.isNotOwner(answer.headers(), answer.body());
                     break;
                 }
             } catch (RestClient.RequestFailedException e) {
@@ -426,7 +467,7 @@ final class BackupSource {
         if (isSilent) {
             silence = new Silence(nanoClock.getAsLong(), message);
         }
-        throw new UnavailableException(message, notOwner);
+        throw new UnavailableException(message);
     }
 
     private static void sleep(long millis) throws UnavailableException {

@@ -1,15 +1,20 @@
 package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Units;
+import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.tools.Workers;
 import dev.gramme.tools.location.Archive;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,6 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -64,14 +70,12 @@ final class ParallelBackup {
     /**
      * Backs up the partitions in {@code requested} that are not done yet.
      *
-     * @param members the members that answer
-     * @param allMembers whether those are all members of the ring
      * @param concurrency the number of whole partitions to copy at once
-     * @return the partitions to read again by the current ring: an owner did not deliver what it holds, or the owners
-     *     changed during the read
+     * @return the partitions to read again by the current ring: a member did not deliver what it holds, or too few
+     *     owners did
      * @throws IOException if the backup can't be written
      */
-    BitSet run(BitSet requested, List<BackupSource> members, boolean allMembers, int concurrency, Runnable show)
+    BitSet run(BitSet requested, MemberSurvey members, int concurrency, Runnable show)
             throws IOException, InterruptedException {
         Queue<Integer> waiting = new ConcurrentLinkedQueue<>();
         synchronized (this) {
@@ -80,9 +84,10 @@ final class ParallelBackup {
         }
         Semaphore copies = new Semaphore(concurrency);
         // The flag pages() says whether a node accepts batched requests.
-        boolean together = members.stream().allMatch(member -> member.overview().pages());
+        boolean together =
+                members.sources().stream().allMatch(member -> member.overview().pages());
         int threads = together ? Math.max(concurrency, COMPARED_AT_ONCE) : concurrency;
-        Workers.run(threads, Thread.ofVirtual(), () -> work(waiting, members, allMembers, copies), show);
+        Workers.run(threads, Thread.ofVirtual(), () -> work(waiting, members, copies), show);
         IOException failed = failure.get();
         if (failed != null) {
             String message = String.valueOf(failed.getMessage());
@@ -97,7 +102,7 @@ final class ParallelBackup {
     /** Returns the partitions that have no result, or one that may lack the states of an owner. */
     private synchronized BitSet unfinished(BitSet requested) {
         BitSet unfinished = missing(requested);
-        unfinished.or(partitionsWhere(read -> read.isMoved() || read.ownerMissing()));
+        unfinished.or(partitionsWhere(PartitionRead::deservesSecondTry));
         return unfinished;
     }
 
@@ -108,24 +113,23 @@ final class ParallelBackup {
         return missing;
     }
 
-    /**
-     * Returns the partitions whose owners changed during the read. States that only a former owner held may be missing.
-     */
-    synchronized BitSet moved() {
-        return partitionsWhere(PartitionBackup::isMoved);
+    /** Returns the partitions that were read, but from too few owners. */
+    synchronized BitSet ofTooFewOwners() {
+        return partitionsWhere(read -> !read.isComplete());
     }
 
     /** Considers only the partitions that have a result. */
-    private BitSet partitionsWhere(Predicate<PartitionBackup> condition) {
+    private BitSet partitionsWhere(Predicate<PartitionRead> condition) {
         BitSet found = new BitSet();
-        reads.forEach((number, read) -> found.set(number, results.containsKey(number) && condition.test(read)));
+        reads.forEach(
+                (number, read) -> found.set(number, results.containsKey(number) && condition.test(read.evidence())));
         return found;
     }
 
-    private void work(Queue<Integer> waiting, List<BackupSource> members, boolean allMembers, Semaphore copies) {
+    private void work(Queue<Integer> waiting, MemberSurvey members, Semaphore copies) {
         for (Integer next = waiting.poll(); next != null && failure.get() == null; next = waiting.poll()) {
             PartitionBackup partition = new PartitionBackup(
-                    next, partitions, archive, previous, members, allMembers, copies, () -> failure.get() != null);
+                    next, partitions, archive, previous, members, copies, () -> failure.get() != null);
             try {
                 done(next, partition, partition.run());
             } catch (IOException e) {
@@ -144,8 +148,12 @@ final class ParallelBackup {
     private synchronized void done(int number, PartitionBackup partition, PartitionBackup.@Nullable Result result) {
         created.putAll(partition.created());
         PartitionBackup.Result before = results.get(number);
-        // A second read that also lacks an owner is no better, so the first one is kept, with its warnings.
-        boolean isBetter = before == null || (result != null && !partition.ownerMissing());
+        boolean isBetter = before == null
+                || (result != null
+                        && partition
+                                .evidence()
+                                .isBetterThan(Objects.requireNonNull(reads.get(number))
+                                        .evidence()));
         if (isBetter) {
             reads.put(number, partition);
         }
@@ -161,9 +169,14 @@ final class ParallelBackup {
                 .toList();
     }
 
-    /** Whether some hints could not be read. An acknowledged write may exist only in a hint. */
-    synchronized boolean hintsMissing() {
-        return reads.values().stream().anyMatch(PartitionBackup::hintsMissing);
+    /** Returns the names of the members that the read of any partition selects. */
+    synchronized List<String> members(Function<PartitionRead, Collection<NodeId>> selected) {
+        return reads.values().stream()
+                .flatMap(read -> selected.apply(read.evidence()).stream())
+                .map(NodeId::name)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Returns, for example, {@code 107 of 256 partitions  120.1 MiB read  12.3 MiB/s  about 6 s left}. */
@@ -187,9 +200,13 @@ final class ParallelBackup {
                 .toList();
     }
 
-    /** Returns, for each partition, the owners whose states the backup has. */
+    /** Returns, for each partition, the owners whose intact copies the backup has. */
     synchronized List<List<String>> contributors() {
-        return reads.values().stream().map(PartitionBackup::contributors).toList();
+        return reads.values().stream()
+                .map(read -> read.evidence().copies(CopyState.INTACT).stream()
+                        .map(NodeId::name)
+                        .toList())
+                .toList();
     }
 
     /** Returns the sizes of the files that this backup created, by their names. */

@@ -2,21 +2,20 @@ package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.PageFences;
 import dev.gramme.protocol.backup.chain.ChainPolicy;
 import dev.gramme.protocol.backup.chain.Increment;
 import dev.gramme.protocol.backup.chain.StateIndex;
-import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.tools.backup.BackupSource.UnavailableException;
 import dev.gramme.tools.backup.chain.ChainWriter;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.DamageException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,7 +25,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Backs up one partition, so that its chain holds the merged states of all its owners.
+ * Backs up one partition, so that its chain holds the merged states of its owners. A {@link PartitionRead} chooses
+ * them, and decides whether they are enough.
  *
  * <ol>
  *   <li>Read the hints that any member stores for the partition. They come first, so that a hint that is delivered in
@@ -42,12 +42,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A large fetch needs a permit from a semaphore that all partitions share.
  */
 final class PartitionBackup {
-    /**
-     * How often to read a partition while the read is <em>torn</em>: one node had purged tombstones that another still
-     * had ({@link PageFences#isTorn}). If that persists, an owner may be running on an older copy of its disk.
-     */
-    static final int MAX_ATTEMPTS = 3;
-
     /** The index of a chain with more bytes of states needs a permit too, because it may take much memory. */
     private static final long LARGE_CHAIN_BYTES = 2 << 20;
 
@@ -55,23 +49,15 @@ final class PartitionBackup {
     private final int partitions;
     private final Archive archive;
     private final PreviousBackup previous;
-    private final List<BackupSource> members;
-    private final boolean allMembers;
+    private final MemberSurvey members;
     private final Semaphore copies;
     private final BooleanSupplier hasFailed;
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, Long> created = new TreeMap<>();
-    private boolean hintsMissing;
-    private boolean ownerMissing;
-    private boolean moved;
+    private PartitionRead read;
     private Permit permit = Permit.NONE;
     /** Whether the last read has left a chain that is due for a full copy. */
     private boolean isOvergrown;
-    /**
-     * The owners that have not failed, in groups of which only one must be read. {@link #fetch} removes failed owners
-     * from these very lists, so that {@link #contributors} leaves them out.
-     */
-    private List<List<BackupSource>> groups = List.of();
 
     /**
      * Whether this holds a permit of {@link #copies}. The permit is kept until the end, so that no attempt waits twice.
@@ -93,8 +79,6 @@ final class PartitionBackup {
 
     /**
      * @param previous the last backup in the same archive
-     * @param members the members that answer
-     * @param allMembers whether those are all members of the ring
      * @param copies has a permit for each whole partition that may be copied at the same time
      * @param hasFailed whether the whole backup has failed, so that a copy would be of no use
      */
@@ -103,8 +87,7 @@ final class PartitionBackup {
             int partitions,
             Archive archive,
             PreviousBackup previous,
-            List<BackupSource> members,
-            boolean allMembers,
+            MemberSurvey members,
             Semaphore copies,
             BooleanSupplier hasFailed) {
         this.partition = partition;
@@ -112,7 +95,8 @@ final class PartitionBackup {
         this.archive = archive;
         this.previous = previous;
         this.members = members;
-        this.allMembers = allMembers;
+        this.read = new PartitionRead(
+                members.choice(), partition, members.sources().stream().anyMatch(BackupSource::hasSnapshot));
         this.copies = copies;
         this.hasFailed = hasFailed;
     }
@@ -132,26 +116,19 @@ final class PartitionBackup {
      * member delivered all it had.
      */
     private PurgeFence fence() {
-        return fences().fence(allMembers && !hintsMissing && !ownerMissing);
+        return read.members().stream()
+                .map(this::fences)
+                .reduce(PageFences.NONE, PageFences::with)
+                .fence(read.isOfAllMembers());
     }
 
-    private PageFences fences() {
-        return members.stream().map(member -> member.fences(partition)).reduce(PageFences.NONE, PageFences::with);
+    private PageFences fences(NodeId member) {
+        return members.source(member).fences(partition);
     }
 
-    /** Whether some hints for this partition could not be read. */
-    boolean hintsMissing() {
-        return hintsMissing;
-    }
-
-    /** Whether an owner did not deliver what it holds, and no other owner is known to have the same. */
-    boolean ownerMissing() {
-        return ownerMissing;
-    }
-
-    /** Whether an owner handed the partition off before it was read. Then the new owners have to be asked. */
-    boolean isMoved() {
-        return moved;
+    /** Returns the last attempt, with its verdict. */
+    PartitionRead evidence() {
+        return read;
     }
 
     /**
@@ -166,7 +143,8 @@ final class PartitionBackup {
             result = read();
         }
         // A purge ended during the read. Read again, because this file could be restored only until the next purge.
-        for (int again = 1; again < MAX_ATTEMPTS && result != null && fences().isTorn(); again++) {
+        while (result != null && read.nextAttempt(this::fences) instanceof PartitionRead next) {
+            read = next;
             result = read();
         }
         return result;
@@ -192,10 +170,6 @@ final class PartitionBackup {
         if (permit == Permit.AWAITED) {
             copies.acquireUninterruptibly();
             permit = Permit.HELD;
-            warnings.clear();
-            hintsMissing = false;
-            ownerMissing = false;
-            moved = false;
             result = hasFailed.getAsBoolean() ? null : attempt(base);
         }
         return result;
@@ -208,40 +182,44 @@ final class PartitionBackup {
      *     null means that no owner could be read, or that the whole backup has failed
      */
     private @Nullable Result attempt(PreviousBackup.Base base) throws IOException {
-
-        members.forEach(member -> member.beginAttempt(partition));
-        boolean mayBeHinted = members.stream().anyMatch(BackupSource::mayHaveHints);
+        startOver();
+        boolean mayBeHinted = members.sources().stream().anyMatch(BackupSource::mayHaveHints);
         SortedMap<Key, VersionSet> hints = mayBeHinted ? hints() : new TreeMap<>();
-        // Cached roots will do only without hints: with them, the roots must be read after the hints.
-        Map<Long, List<BackupSource>> byRoot = owners(/* recent= */ !mayBeHinted);
-        if (byRoot.size() > 1 && !mayBeHinted) {
-            // Perhaps the owners differ only because a write came between their answers.
-            members.forEach(member -> member.beginAttempt(partition));
-            byRoot = owners(/* recent= */ false);
-        }
-        groups = groups(byRoot.values());
-        if (byRoot.isEmpty()) {
+        if (permit == Permit.AWAITED) {
             return null;
         }
-        if (byRoot.size() == 1 && hints.isEmpty()) {
-            Map.Entry<Long, List<BackupSource>> all =
-                    byRoot.entrySet().iterator().next();
+        // Cached roots will do only without hints: with them, the roots must be read after the hints.
+        askForRoots(/* recent= */ !mayBeHinted);
+        if (read.roots().size() > 1 && !mayBeHinted) {
+            // Perhaps the owners differ only because a write came between their answers.
+            startOver();
+            askForRoots(/* recent= */ false);
+        }
+        if (read.roots().isEmpty()) {
+            return null;
+        }
+        if (read.roots().size() == 1 && hints.isEmpty()) {
+            long root = read.roots().getFirst();
             // An empty partition has the root 0, and needs no file.
-            if (all.getKey() == 0) {
+            if (root == 0) {
                 return new Result(null);
             }
             if (base.entry() instanceof BackupManifest.File last
-                    && Long.toHexString(all.getKey()).equals(last.root())) {
-                return result(last, ids(all.getValue()));
+                    && Long.toHexString(root).equals(last.root())) {
+                return result(last, read.copies());
             }
         }
-        return extend(base, byRoot.values(), hints);
+        return extend(base, hints);
+    }
+
+    private void startOver() {
+        members.sources().forEach(member -> member.beginAttempt(partition));
+        read = read.restarted();
+        warnings.clear();
     }
 
     /** Adds a file to the chain, or to a beginning of it. Returns null as {@link #attempt} does. */
-    private @Nullable Result extend(
-            PreviousBackup.Base base, Collection<List<BackupSource>> byRoot, SortedMap<Key, VersionSet> hints)
-            throws IOException {
+    private @Nullable Result extend(PreviousBackup.Base base, SortedMap<Key, VersionSet> hints) throws IOException {
         if (base.chain().links().stream().anyMatch(link -> link.liveBytes() > LARGE_CHAIN_BYTES) && !tryPermit()) {
             return null;
         }
@@ -249,12 +227,13 @@ final class PartitionBackup {
         try {
             index = base.chain().index(bucket -> true);
         } catch (DamageException e) {
-            return extend(previous.afterDamage(e), byRoot, hints);
+            return extend(previous.afterDamage(e), hints);
         }
         if (!base.chain().repaired().isEmpty()) {
-            return extend(previous.afterDamage(base.chain().repaired().getFirst()), byRoot, hints);
+            return extend(previous.afterDamage(base.chain().repaired().getFirst()), hints);
         }
-        PartitionChanges changes = new PartitionChanges(partition, partitions, index, byRoot, hints.keySet());
+        PartitionChanges changes = new PartitionChanges(
+                partition, partitions, index, sources(read.ownersToRead()), sources(read.copies()), hints.keySet());
         return (changes.isLarge() && !tryPermit()) || hasFailed.getAsBoolean() ? null : fetch(base, hints, changes);
     }
 
@@ -265,89 +244,53 @@ final class PartitionBackup {
         return permit == Permit.HELD;
     }
 
-    /**
-     * Returns the groups of which one owner each must be read. In a backup with {@code --consistent}, which reads from
-     * snapshots, each owner is a group of its own, because owners that agree now may have differed when their snapshots
-     * were taken.
-     */
-    private List<List<BackupSource>> groups(Collection<List<BackupSource>> byRoot) {
-        if (members.stream().noneMatch(BackupSource::hasSnapshot)) {
-            return new ArrayList<>(byRoot);
-        }
-        List<List<BackupSource>> singles = new ArrayList<>();
-        byRoot.forEach(same -> same.forEach(owner -> singles.add(new ArrayList<>(List.of(owner)))));
-        return singles;
+    private List<BackupSource> sources(List<NodeId> ids) {
+        return ids.stream().map(members::source).toList();
     }
 
-    /** Returns the owners whose states are in the result. */
-    List<String> contributors() {
-        return groups.stream().flatMap(same -> ids(same).stream()).toList();
-    }
-
-    /**
-     * Groups the owners that answer by the roots of their trees.
-     *
-     * @param recent whether roots from a few seconds ago will do
-     */
-    private Map<Long, List<BackupSource>> owners(boolean recent) {
-        List<BackupSource> owners =
-                members.stream().filter(node -> node.owns(partition)).toList();
-        Map<Long, List<BackupSource>> byRoot = new LinkedHashMap<>();
-        for (int i = 0; i < owners.size(); i++) {
-            // Starts with a different owner for each partition, to spread the load.
-            BackupSource owner = owners.get((i + partition) % owners.size());
+    /** @param recent whether roots from a few seconds ago will do */
+    private void askForRoots(boolean recent) {
+        for (NodeId id = read.nextOwner(); id != null; id = read.nextOwner()) {
+            BackupSource owner = members.source(id);
             try {
                 long root = recent ? owner.recentRoot(partition, partitions) : owner.root(partition, partitions);
-                byRoot.computeIfAbsent(root, first -> new ArrayList<>()).add(owner);
+                read.answered(id, root, owner.copy(partition));
             } catch (UnavailableException e) {
-                missing(e);
+                failed(id, e.getMessage());
             }
         }
-        return byRoot;
     }
 
-    private static List<String> ids(List<BackupSource> sources) {
-        return sources.stream().map(BackupSource::id).toList();
+    private void failed(NodeId owner, @Nullable String reason) {
+        warnings.add("partition " + partition + ": " + reason
+                + (read.failed(owner) ? "; reading another owner that has the same data" : ""));
     }
 
-    /** Notes a failed owner whose states no other owner is known to have. */
-    private void missing(UnavailableException owner) {
-        ownerMissing = true;
-        failed(owner, "");
-    }
-
-    /** Adds a warning about a failed owner, ending with {@code then}. */
-    private void failed(UnavailableException owner, String then) {
-        moved |= owner.isNotOwner();
-        warnings.add("partition " + partition + ": " + owner.getMessage() + then);
-    }
-
+    /** The hints stay in memory, so more than one page of a member needs a permit. Without it, this ends early. */
     private SortedMap<Key, VersionSet> hints() {
         SortedMap<Key, VersionSet> hints = new TreeMap<>();
-        for (BackupSource node : members) {
-            if (node.mayHaveHints()) {
-                try {
-                    BackupPage page = node.hints(partition);
-                    page.keyStates()
-                            .forEach(hint -> hints.merge(hint.key(), hint.state(), VersionSet::mergeAndRemember));
-                    if (!page.complete()) {
-                        hintsMissing = true;
-                        warnings.add("partition " + partition + ": " + node.id()
-                                + " has more hints than one response can hold; the others are missing from"
-                                + " this backup");
-                    }
-                } catch (UnavailableException e) {
-                    hintsMissing = true;
-                    warnings.add("partition " + partition + ": can't read the hints of " + e.getMessage());
-                }
+        for (BackupSource node : sources(read.members())) {
+            if (permit == Permit.AWAITED || !node.mayHaveHints()) {
+                continue;
+            }
+            try {
+                BackupSource.HintPage page = null;
+                do {
+                    page = node.hints(partition, page);
+                    page.hints().forEach(hint -> hints.merge(hint.key(), hint.state(), VersionSet::mergeAndRemember));
+                } while (!page.isLast() && tryPermit());
+            } catch (UnavailableException e) {
+                read.hintsFailed(node.nodeId());
+                warnings.add("partition " + partition + ": can't read the hints of " + e.getMessage());
             }
         }
         return hints;
     }
 
     /** @param from the owners whose states the chain holds */
-    private Result result(BackupManifest.File chain, List<String> from) {
-        return new Result(chain.confirmed(fence().value(), from));
+    private Result result(BackupManifest.File chain, List<NodeId> from) {
+        return new Result(
+                chain.confirmed(fence().value(), from.stream().map(NodeId::name).toList()));
     }
 
     /**
@@ -358,21 +301,20 @@ final class PartitionBackup {
      */
     private @Nullable Result fetch(PreviousBackup.Base base, SortedMap<Key, VersionSet> hints, PartitionChanges changes)
             throws IOException {
-        while (!groups.isEmpty()) {
-            List<BackupSource> owners = groups.stream().map(List::getFirst).toList();
-            OwnersMerge merge = new OwnersMerge(owners, hints);
+        for (List<NodeId> owners = read.ownersToRead(); !owners.isEmpty(); owners = read.ownersToRead()) {
+            OwnersMerge merge = new OwnersMerge(sources(owners), hints);
             try (ChainWriter writer = new ChainWriter(archive, partition, base.chain())) {
                 Increment.Result increment = changes.fetch(merge, writer, base.merges());
-                return increment.states() == 0
-                        ? new Result(null)
-                        : result(finish(base, writer, increment), ids(owners));
-            } catch (UnavailableException e) {
-                groups.forEach(same -> same.remove(merge.lastAsked()));
-                if (groups.removeIf(List::isEmpty)) {
-                    missing(e);
-                } else {
-                    failed(e, "; reading another owner that has the same data");
+                List<NodeId> restarted = owners.stream()
+                        .filter(owner ->
+                                read.hasWorsened(owner, members.source(owner).copy(partition)))
+                        .toList();
+                if (restarted.isEmpty()) {
+                    return increment.states() == 0 ? new Result(null) : result(finish(base, writer, increment), owners);
                 }
+                restarted.forEach(owner -> failed(owner, owner + " no longer vouches for its copy"));
+            } catch (UnavailableException e) {
+                failed(merge.lastAsked().nodeId(), e.getMessage());
             }
         }
         return null;

@@ -12,7 +12,6 @@ import dev.gramme.tools.backup.chain.ChainWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 
@@ -41,28 +40,34 @@ final class PartitionChanges {
     /** Those in which an owner differs from the index, or for which there are hints; empty for all. */
     private final BitSet leaves;
 
-    /** @param byRoot the partition's owners, in groups that hold the same */
+    /**
+     * @param toRead one of each group of owners that hold the same
+     * @param answering all owners that may be read in their place
+     */
     PartitionChanges(
-            int partition, int partitions, StateIndex index, Collection<List<BackupSource>> byRoot, Set<Key> hinted) {
+            int partition,
+            int partitions,
+            StateIndex index,
+            List<BackupSource> toRead,
+            List<BackupSource> answering,
+            Set<Key> hinted) {
         this.partition = partition;
         this.partitions = partitions;
         this.index = index;
-        List<BackupOverview> owners = byRoot.stream()
-                .flatMap(List::stream)
-                .map(BackupSource::overview)
-                .toList();
+        List<BackupOverview> owners =
+                answering.stream().map(BackupSource::overview).toList();
         this.hasFilters = owners.stream().allMatch(BackupOverview::filters);
         this.leaves = index.bytes() >= LEAST_BYTES && owners.stream().allMatch(BackupOverview::leaves)
-                ? changedLeaves(byRoot, hinted)
+                ? changedLeaves(toRead, hinted)
                 : new BitSet();
     }
 
-    private BitSet changedLeaves(Collection<List<BackupSource>> byRoot, Set<Key> hinted) {
+    private BitSet changedLeaves(List<BackupSource> toRead, Set<Key> hinted) {
         BitSet changed = new BitSet();
         hinted.forEach(key -> changed.set(MerkleTree.leafOf(key.token(), partitions)));
         try {
-            for (List<BackupSource> same : byRoot) {
-                changed.or(index.differing(same.getFirst().leaves(partition)));
+            for (BackupSource owner : toRead) {
+                changed.or(index.differing(owner.leaves(partition)));
             }
         } catch (UnavailableException seenAgain) {
             // Reading the whole partition will report the error.

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ final class RecentRoots {
 
     private final RestClient node;
     private final LongSupplier nanoClock;
+    private final Predicate<BackupOverview> isSameNode;
     /** Not a monitor, because a virtual thread that waits in one occupies its carrier thread. */
     private final ReentrantLock asking = new ReentrantLock();
 
@@ -30,7 +32,8 @@ final class RecentRoots {
     /** False for nodes of older versions. */
     private boolean isSupported = true;
 
-    RecentRoots(RestClient node, LongSupplier nanoClock) {
+    RecentRoots(RestClient node, LongSupplier nanoClock, Predicate<BackupOverview> isSameNode) {
+        this.isSameNode = isSameNode;
         this.node = node;
         this.nanoClock = nanoClock;
     }
@@ -61,9 +64,9 @@ final class RecentRoots {
 
     private List<PartitionRoot> ask() {
         try {
-            List<PartitionRoot> answer =
-                    node.get("/v1/backup?roots=true", BackupOverview.class).partitionRoots();
-            return answer == null ? List.of() : answer;
+            BackupOverview answer = node.get("/v1/backup?roots=true", BackupOverview.class);
+            List<PartitionRoot> known = answer.partitionRoots();
+            return known == null || !isSameNode.test(answer) ? List.of() : known;
         } catch (RestClient.RequestFailedException seenAgain) {
             // The requests for single partitions show what is wrong with the node.
             return List.of();

@@ -79,7 +79,7 @@ public final class StoredBackup {
                     + lastWith(missing));
         } else if (!manifest.isComplete()) {
             System.err.println("gramme: backup " + manifest.name()
-                    + " is incomplete, because partitions moved or hints could not be read while it was made");
+                    + " is incomplete, because too few members delivered their data. Its values may be outdated");
         }
         if (!manifest.isOfCluster()) {
             System.err.println("gramme: backup " + manifest.name() + " has only the data of "
@@ -87,8 +87,9 @@ public final class StoredBackup {
         }
         List<String> unanswered = manifest.content().unanswered();
         if (!unanswered.isEmpty()) {
-            System.err.println("gramme: " + String.join(", ", unanswered) + " did not answer when backup "
-                    + manifest.name() + " was made. Data that no other member held is missing from it");
+            System.err.println(
+                    "gramme: " + String.join(", ", unanswered) + " did not answer, or only in part, when backup "
+                            + manifest.name() + " was made. Data that no other member held is missing from it");
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -28,12 +29,14 @@ final class MemberSearch {
     private static final String NO_RUN = "0";
 
     private final RestClient given;
+    private final Predicate<Member> isWanted;
     private final Map<String, NodeProbe> probes = new HashMap<>();
     private final SortedMap<String, MemberAddress> found = new TreeMap<>();
     private final SortedMap<String, String> absent = new TreeMap<>();
     private final SortedSet<String> unidentified = new TreeSet<>();
 
-    MemberSearch(RestClient given) {
+    MemberSearch(RestClient given, Predicate<Member> isWanted) {
+        this.isWanted = isWanted;
         this.given = given;
     }
 
@@ -66,7 +69,7 @@ final class MemberSearch {
     private void searchWith(RestClient witness) {
         List<Member> identifiable = new ArrayList<>();
         for (Member member : witness.get("/v1/cluster/members", Members.class).members()) {
-            if (!member.inRing() || found.containsKey(member.id())) {
+            if (!isWanted.test(member) || found.containsKey(member.id())) {
                 continue;
             }
             if (member.http().isEmpty()) {

@@ -55,11 +55,6 @@ public final class ProblemText {
                 && !outcome(response).equals("indeterminate");
     }
 
-    /** Whether the node no longer owns the partition. */
-    public static boolean isNotOwner(HttpHeaders headers, byte[] body) {
-        return text(headers, body, "type").equals("urn:gramme:problem:not-owner");
-    }
-
     private static String outcome(HttpResponse<byte[]> response) {
         return text(response.headers(), response.body(), "outcome");
     }

@@ -1,7 +1,9 @@
 package dev.gramme.tools.rest;
 
+import dev.gramme.api.cluster.Member;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -22,7 +24,16 @@ public record RingMembers(List<MemberAddress> found, SortedMap<String, String> a
      * @throws RestClient.RequestFailedException if no node answers at {@code --url}, or no member is found
      */
     public static RingMembers find(RestClient given) {
-        RingMembers members = new MemberSearch(given).run();
+        return find(given, Member::inRing);
+    }
+
+    /** Also looks for the running nodes outside the ring, because one that has left may still keep hints. */
+    public static RingMembers findWithOutsiders(RestClient given) {
+        return find(given, node -> node.inRing() || !"down".equals(node.liveness()));
+    }
+
+    private static RingMembers find(RestClient given, Predicate<Member> isWanted) {
+        RingMembers members = new MemberSearch(given, isWanted).run();
         if (members.found.isEmpty()) {
             throw new RestClient.RequestFailedException(describe(members.absent), false);
         }

@@ -185,6 +185,7 @@ class OpenApiTest {
         schemas.check("get", "/v1/audit", ask("GET", "/v1/audit"));
         schemas.check("get", "/v1/backup", ask("GET", "/v1/backup"));
         schemas.check("get", "/v1/backup/{partition}", ask("GET", "/v1/backup/1"));
+        schemas.check("get", "/v1/backup/catalogue", ask("GET", "/v1/backup/catalogue"));
         schemas.check("get", "/v1/backup/pages", ask("GET", "/v1/backup/pages?page=1/root"));
     }
 

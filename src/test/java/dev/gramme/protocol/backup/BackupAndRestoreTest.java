@@ -7,12 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
@@ -22,10 +28,13 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import dev.gramme.testing.generators.CausalHistory;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -157,6 +166,69 @@ class BackupAndRestoreTest {
         BackupReply hints = three.backUp(writer, 0, BackupSection.HINTS, null);
         assertEquals(List.of(), hints.page().keyStates());
         assertTrue(hints.page().complete());
+    }
+
+    @Test
+    void the_pages_of_a_fallback_have_each_hinted_key_once() {
+        List<Key> keys = IntStream.range(0, 1_000)
+                .mapToObj(i -> Key.of("b", "k" + i))
+                .filter(key -> five.ring.partitionOf(key) == 0)
+                .limit(10)
+                .toList();
+        NodeId fallback = five.nonOwner(keys.getFirst());
+        five.ring.owners(0).forEach(five::down);
+        keys.forEach(key ->
+                five.send(fallback, five.command(key, CausalContext.EMPTY, "v".repeat(HintScan.PAGE_BYTES / 4))));
+        List<Key> found = new ArrayList<>();
+        for (int page = 1; page <= 3; page++) {
+            BackupPage hints = five.backUp(fallback, 0, BackupSection.HINTS, found.isEmpty() ? null : found.getLast())
+                    .page();
+            hints.keyStates().forEach(hint -> found.add(hint.key()));
+            assertEquals(page == 3, hints.complete());
+        }
+        assertEquals(keys.stream().sorted(Key::compareEncoded).toList(), found);
+    }
+
+    @Test
+    void a_joining_node_serves_its_unfinished_copy_only_until_the_change_may_have_ended() {
+        MiniCluster cluster = new MiniCluster(2, 1, 2, PlaneSettings.defaults(new NodeId("n"), 1));
+        NodeId joining = cluster.ids.getLast();
+        Ring both = new MiniCluster(2, 2).ring;
+        Ring target = new Ring(2, 2, both.members(), both.owners());
+        Proposal join = new Proposal(1, joining, 1, target, new TreeSet<>());
+        cluster.disks.get(joining).losses.markIncomplete(0);
+        cluster.setTopology(joining, Topologies.of(1, cluster.ring, join, Phase.PREPARED, false, new BitSet()));
+        assertEquals(
+                CopyState.RECEIVING,
+                cluster.backUp(joining, 0, BackupSection.STATES, null).copy());
+        cluster.setTopology(joining, Topologies.of(2, cluster.ring, join, Phase.READY, false, new BitSet()));
+        assertEquals(
+                ReplicaStatus.INCOMPLETE,
+                cluster.backUp(joining, 0, BackupSection.STATES, null).status());
+    }
+
+    @Test
+    void an_owner_says_that_its_disk_is_unchecked() {
+        NodeId owner = five.ring.owners(0).getFirst();
+        ClusterView view = five.view();
+        assertEquals(
+                CopyState.INTACT,
+                five.backUp(owner, 0, BackupSection.ROOT, null).copy());
+        five.setView(
+                owner,
+                new ClusterView(
+                        view.topology(),
+                        view.liveness(),
+                        view.nonMembers(),
+                        view.olderFormats(),
+                        view.bootIds(),
+                        false,
+                        view.sites(),
+                        /* isDiskChecked= */ false,
+                        true));
+        assertEquals(
+                CopyState.UNCHECKED,
+                five.backUp(owner, 0, BackupSection.ROOT, null).copy());
     }
 
     @Test

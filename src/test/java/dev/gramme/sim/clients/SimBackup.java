@@ -127,15 +127,13 @@ public final class SimBackup {
                 return;
             }
             backup.add(answer);
-            if (!page.complete() && section == BackupSection.STATES) {
+            if (!page.complete()) {
                 ask(
                         source,
                         partition,
                         backup,
                         section,
                         page.keyStates().getLast().key());
-            } else {
-                backup.isComplete &= page.complete();
             }
         });
     }

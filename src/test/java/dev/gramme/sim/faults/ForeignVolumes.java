@@ -9,6 +9,7 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.network.SimNetwork;
 import java.util.HashSet;
 import java.util.List;
@@ -22,8 +23,6 @@ import java.util.function.BooleanSupplier;
  * network, so that the checkers never see its disks.
  */
 final class ForeignVolumes {
-
-    private static final String BUCKET = "of-the-other-installation";
 
     /** Longer than a message is in flight, or is held for a node that is not admitted. */
     private static final long REMOUNT_NANOS = 600 * Timeline.MILLI;
@@ -46,7 +45,8 @@ final class ForeignVolumes {
         advanceOther(3 * Timeline.SECOND);
         Objects.requireNonNull(other.nodes().getFirst().process())
                 .post(new ControlEvent.SetBucket(
-                        1, BucketProperties.builder(BUCKET).quorums(2, 2).build()));
+                        1,
+                        BucketProperties.builder(Bucket.FOREIGN).quorums(2, 2).build()));
         advanceOther(Timeline.SECOND);
         other.nodes().forEach(SimNode::crash);
         advanceOther(Timeline.SECOND);
@@ -54,6 +54,7 @@ final class ForeignVolumes {
             cluster.network().attach(node.id(), new Machine(node, other.node(node.id())));
             other.network().attach(node.id(), new Uplink(node, ownRequests));
         }
+        cluster.backups().sharesAddressesWith(other);
         keepPace();
         repeat(dice, /* onAll= */ false);
     }
@@ -64,7 +65,7 @@ final class ForeignVolumes {
 
     private void keepPace() {
         if (healed.getAsBoolean()) {
-            cluster.nodes().forEach(node -> cluster.separation().checkLacks(node, BUCKET));
+            cluster.nodes().forEach(node -> cluster.separation().checkLacks(node, Bucket.FOREIGN));
         } else {
             advanceOther(Timeline.MILLI);
             cluster.timeline().after(Timeline.MILLI, this::keepPace);

@@ -34,6 +34,9 @@ public final class Bucket {
     /** Is emptied and becomes strong while a member misses both. */
     public static final String EMPTIED = STREAMED + "emptied";
 
+    /** Exists only in another installation. */
+    public static final String FOREIGN = "of-the-other-installation";
+
     private Bucket() {}
 
     /** A bucket with indexes for each conflict policy. Their values have no history: only the indexes are checked. */

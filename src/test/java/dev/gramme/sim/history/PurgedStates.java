@@ -2,6 +2,7 @@ package dev.gramme.sim.history;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
@@ -40,6 +41,15 @@ public final class PurgedStates {
                 .filter(purged -> purged.atNanos <= untilNanos)
                 .flatMap(purged -> purged.state.siblings().stream())
                 .toList();
+    }
+
+    /** Returns the context of the first purged state that had seen this dot; empty if there is none. */
+    public CausalContext firstCovering(Key key, Dot dot) {
+        return byKey.getOrDefault(key, List.of()).stream()
+                .map(purged -> purged.state.context())
+                .filter(context -> context.covers(dot))
+                .findFirst()
+                .orElse(CausalContext.EMPTY);
     }
 
     /** Returns the joined contexts of all purged states of the key. */

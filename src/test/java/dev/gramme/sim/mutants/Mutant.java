@@ -15,6 +15,7 @@ import dev.gramme.sim.checks.CachedStatesAreCurrent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.checks.ClustersStayApart;
+import dev.gramme.sim.checks.CompleteBackupsHaveEverything;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.IndexesEqualTheirValues;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
@@ -245,6 +246,22 @@ enum Mutant {
     USES_VERSIONS_FROM_BEFORE_PURGES(
             "truncated files", DeletedValuesStayDeleted.class, DiskMutants.UsesVersionsFromBeforePurges::new),
     IGNORES_CHECKSUMS("bits flip in files", ValuesAreAsWritten.class, DiskMutants.IgnoresChecksums::new),
+    BACKS_UP_A_MINORITY(
+            "network splits and isolated nodes",
+            CompleteBackupsHaveEverything.class,
+            BackupMutants.CountsMinority::new),
+    BACKS_UP_INCOMPLETE_COPIES(
+            "disks wiped one after another",
+            CompleteBackupsHaveEverything.class,
+            BackupMutants.CountsIncompleteCopies::new),
+    BACKS_UP_ONE_PAGE_OF_HINTS(
+            "isolated nodes and weak quorums",
+            CompleteBackupsHaveEverything.class,
+            BackupMutants.ReadsOneHintPage::new),
+    BACKS_UP_FOREIGN_VOLUMES(
+            "foreign volumes", CompleteBackupsHaveEverything.class, BackupMutants.IgnoresClusterIds::new),
+    BACKS_UP_ONE_CATALOGUE(
+            "a member misses new buckets", CompleteBackupsHaveEverything.class, BackupMutants.TakesOneCatalogue::new),
     RESTORES_AS_NEW_WRITES(
             "a restored backup", DeletedValuesStayDeleted.class, RestoreMutants.RestoresAsNewWrites::new),
     LISTS_ONE_REPLICA(

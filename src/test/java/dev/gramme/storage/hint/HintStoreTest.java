@@ -7,6 +7,11 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.HintScan;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.hints.Hints;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DataDirectory;
@@ -14,7 +19,9 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.memory.Cells;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +71,22 @@ class HintStoreTest {
         assertTrue(hints.hasAny(PARTITION));
         assertTrue(hints.flush());
         assertEquals(KEPT, hints.first(OTHER, PARTITION, 100).size());
+    }
+
+    @Test
+    void a_backup_pages_through_the_hints_in_the_file_and_in_memory() {
+        hints.flush();
+        IntStream.range(LOST + KEPT, LOST + KEPT + 5).forEach(this::set);
+        HintScan scan = new HintScan(hints, PARTITION, key -> VersionSet.EMPTY, /* isOwner= */ false);
+        Key after = null;
+        List<Hints.Hint> all = hints.first(OTHER, PARTITION, 100);
+        for (Hints.Hint hint : all) {
+            BackupPage page = scan.page(after, 1);
+            after = page.keyStates().getLast().key();
+            assertEquals(hint.key(), after);
+            assertEquals(hint.equals(all.getLast()), page.complete());
+        }
+        assertEquals(KEPT + 5, all.size());
     }
 
     @Test

@@ -25,6 +25,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.RestorePlan;
+import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
@@ -96,6 +97,7 @@ class BackupAgeTest {
         return switch (path) {
             case "/v1/cluster/members" ->
                 Reply.json("{\"members\":[" + member("n1", first) + "," + member("n2", second) + "]}");
+            case "/v1/cluster/ring" -> FakeRings.reply(1, List.of("n1", "n2"));
             case "/v1/backup" ->
                 Reply.json("{\"cluster\":\"" + cluster + "\",\"node\":\"" + id
                         + "\",\"partitions\":1,\"replicas\":2,\"ringVersion\":1,\"hints\":0,\"owns\":[0],\"buckets\":["
@@ -455,7 +457,7 @@ class BackupAgeTest {
         dateFences[0] = 9;
         dateFences[1] = 9;
         assertThat(backUp().files().get(0).stamp()).isEqualTo(4);
-        assertThat(first.uris().stream().filter(uri -> uri.endsWith("digests"))).hasSize(PartitionBackup.MAX_ATTEMPTS);
+        assertThat(first.uris().stream().filter(uri -> uri.endsWith("digests"))).hasSize(PartitionRead.MAX_ATTEMPTS);
 
         fences[0] = 6;
         assertThat(backUp().files().get(0).stamp()).isEqualTo(9);

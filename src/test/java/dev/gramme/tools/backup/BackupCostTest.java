@@ -48,7 +48,8 @@ class BackupCostTest {
             do {
                 write(node, "b", random.ints(0, keys).distinct().limit(changed));
                 changedBytes += (double) first.bytes() * changed / keys;
-                last = new PartitionBackup(0, 1, archive, previous, owner, true, new Semaphore(1), () -> false)
+                last = new PartitionBackup(
+                                0, 1, archive, previous, FakeRings.survey(owner), new Semaphore(1), () -> false)
                         .run()
                         .file();
                 assertThat(last.bytes()).isLessThan(4 * first.bytes());

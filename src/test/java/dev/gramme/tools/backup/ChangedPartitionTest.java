@@ -104,6 +104,9 @@ class ChangedPartitionTest {
                 .containsExactly(
                         "/v1/cluster/members",
                         "/v1/backup",
+                        "/v1/cluster/ring",
+                        "/v1/backup",
+                        "/v1/cluster/ring",
                         "/v1/keys",
                         "/v1/cluster/members",
                         "/v1/backup?roots=true",

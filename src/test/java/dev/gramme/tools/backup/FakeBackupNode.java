@@ -4,6 +4,7 @@ import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Asked;
 import dev.gramme.cli.FakeNode.Reply;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -15,8 +16,11 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.backup.CopyState;
 import dev.gramme.protocol.backup.KeyFilter;
+import dev.gramme.protocol.backup.sources.MergedCatalogue;
 import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.BundledAnswer;
 import dev.gramme.protocol.message.LeafRanges;
@@ -36,6 +40,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -67,6 +72,16 @@ final class FakeBackupNode implements AutoCloseable {
 
     /** Whether it supports the parameter {@code only}, as version 0.6 does. */
     volatile boolean hasFilters = true;
+
+    volatile String id = "n1";
+    volatile List<String> ringMembers = List.of("n1");
+    volatile CopyState copy = CopyState.INTACT;
+    /** Each is a page of its own. */
+    final List<Message.KeyState> hints = new ArrayList<>();
+    /** Null for a version before 0.7, which also sends only the first page of its hints. */
+    volatile @Nullable Catalogue catalogue = Catalogue.EMPTY;
+    /** Gets each request first, and may answer it. */
+    volatile Function<Asked, @Nullable Reply> override = asked -> null;
 
     volatile String cluster = "demo";
     volatile String clusterId = "1";
@@ -155,6 +170,10 @@ final class FakeBackupNode implements AutoCloseable {
     }
 
     private Reply answer(Asked asked) {
+        return override.apply(asked) instanceof Reply reply ? reply : usualAnswer(asked);
+    }
+
+    private Reply usualAnswer(Asked asked) {
         if (asked.uri().startsWith("/v1/backups/")) {
             return Reply.json("{}");
         }
@@ -162,6 +181,19 @@ final class FakeBackupNode implements AutoCloseable {
         if (uri.equals("/v1/cluster/members")) {
             return Reply.json("{\"members\":[{\"id\":\"n1\",\"http\":\"" + url().substring("http://".length())
                     + "\",\"inRing\":true,\"liveness\":\"up\"}" + others + "]}");
+        }
+        if (uri.equals("/v1/cluster/ring")) {
+            return FakeRings.reply(trees.size(), ringMembers);
+        }
+        if (uri.startsWith("/v1/backup/catalogue")) {
+            return catalogue == null
+                    ? Reply.problem(400, "bad-parameter", "")
+                    : Reply.bytes(MessageCodec.encode(
+                                    new Message.CataloguePage(MergedCatalogue.page(catalogue, uri.split("=", -1)[1])))
+                            .array());
+        }
+        if (uri.contains("part=hints")) {
+            return hint(uri.contains("after=") ? Integer.parseInt(uri.split("after=")[1]) : 0);
         }
         if (uri.startsWith("/v1/restore") || uri.startsWith("/v1/buckets/")) {
             return Reply.json("{\"bucket\":\"b\"}");
@@ -176,6 +208,12 @@ final class FakeBackupNode implements AutoCloseable {
             return overview();
         }
         return uri.startsWith("/v1/backup/pages?") ? together(uri) : page(uri.substring("/v1/backup/".length()));
+    }
+
+    private Reply hint(int index) {
+        boolean isLast = index + 1 == hints.size();
+        byte[] page = new BackupPage(true, List.of(hints.get(index)), isLast).encode();
+        return isLast || catalogue == null ? Reply.bytes(page) : Reply.bytes(page, "Gramme-Next: " + (index + 1));
     }
 
     /** Stores a mark, but answers every read as before the first restore. */
@@ -197,12 +235,15 @@ final class FakeBackupNode implements AutoCloseable {
     private Reply overview() {
         List<Integer> owned = IntStream.range(0, trees.size()).boxed().toList();
         String roots = owned.stream()
+                .filter(p -> copy == CopyState.INTACT)
                 .map(p -> "{\"partition\":" + p + ",\"root\":\"" + root(p) + "\"}")
                 .collect(Collectors.joining(","));
         return Reply.json("{\"cluster\":\"" + cluster + "\",\"clusterId\":\"" + clusterId + "\",\"filters\":"
-                + hasFilters + ",\"timeMillis\":" + clock.millis() + ",\"node\":\"n1\",\"partitions\":" + trees.size()
+                + hasFilters + ",\"timeMillis\":" + clock.millis() + ",\"node\":\"" + id + "\",\"partitions\":"
+                + trees.size()
                 + ",\"replicas\":1,\"ringVersion\":1,\"roots\":true,\"leaves\":true,\"pages\":" + (pagesTogether > 0)
-                + ",\"hints\":0,\"owns\":" + owned + ",\"buckets\":[" + buckets + "],\"stamps\":{},\"partitionRoots\":["
+                + ",\"hints\":" + hints.size() + ",\"owns\":" + owned + ",\"buckets\":[" + buckets
+                + "],\"stamps\":{},\"partitionRoots\":["
                 + roots
                 + "]}");
     }
@@ -231,6 +272,8 @@ final class FakeBackupNode implements AutoCloseable {
     private Reply page(String request) {
         int partition = Integer.parseInt(request.substring(0, request.indexOf('?')));
         String[] headers = {
+            "Gramme-Copy: " + copy.text(),
+            "Gramme-Source: " + id + "/" + clusterId,
             "Gramme-Root: " + root(partition),
             "Gramme-Stamp: " + purgedFence,
             "Gramme-Epoch: " + purgedFence,

@@ -4,75 +4,202 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Json;
+import dev.gramme.api.backup.SnapshotState;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
-import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.runtime.beans.BucketDescription;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class IncompleteBackupTest {
-    private static final String EMPTY_MEMBER =
-            "{\"cluster\":\"demo\",\"node\":\"n2\",\"partitions\":8,\"replicas\":1,\"hints\":0,\"owns\":[]}";
-    private static final String MEMBER_WITH_A_HINT = "{\"cluster\":\"demo\",\"node\":\"n2\",\"partitions\":1,"
-            + "\"replicas\":1,\"ringVersion\":1,\"hints\":1,\"owns\":[],\"buckets\":[],\"stamps\":{}}";
+    private final List<FakeBackupNode> nodes = new ArrayList<>();
 
-    @Test
-    void a_member_that_is_back_before_the_end_is_still_named(@TempDir Path directory) throws IOException {
-        try (FakeBackupNode node = new FakeBackupNode(8, 10);
-                FakeNode restarting = new FakeNode()) {
-            for (int i = 0; i < 100; i++) {
-                node.put("key-" + i);
-            }
-            restarting.answering(Reply.problem(503, "starting", ""));
-            node.others = member("n2", restarting.url());
-            node.atRefusal = () -> restarting.answering(Reply.json(EMPTY_MEMBER));
+    @TempDir
+    private Path place;
 
-            Run run = Terminal.run("backup", "--to", directory.toString(), "--url", node.url());
-
-            assertThat(run.status()).as(run.err()).isZero();
-            assertThat(run.err()).contains("no answer from n2");
-            Manifest manifest = Manifest.read(
-                    Archives.in(directory),
-                    Manifest.names(Archives.in(directory)).getLast());
-            assertThat(manifest.content().unanswered()).containsExactly("n2");
-            assertThat(manifest.keyCount()).isEqualTo(100);
+    @BeforeEach
+    void three_owners() throws IOException {
+        List<String> ids = List.of("n1", "n2", "n3");
+        for (String id : ids) {
+            FakeBackupNode node = new FakeBackupNode(1, 10);
+            node.id = id;
+            node.ringMembers = ids;
+            node.put("a");
+            nodes.add(node);
         }
+        node(1).others = member("n2", node(2).url()) + member("n3", node(3).url());
     }
 
-    /** An owner is being rebuilt, so the partition is read twice. Only the second read gets the hints of a member. */
+    @AfterEach
+    void stopped() {
+        nodes.forEach(FakeBackupNode::close);
+    }
+
+    private FakeBackupNode node(int number) {
+        return nodes.get(number - 1);
+    }
+
+    private Run backUp(int status, String... flags) {
+        Run run = Terminal.run(
+                Stream.concat(Stream.of("backup", "--to", place.toString(), "--url", node(1).url()), Stream.of(flags))
+                        .toArray(String[]::new));
+        assertThat(run.status()).as(run.err()).isEqualTo(status);
+        return run;
+    }
+
+    private Manifest last() throws IOException {
+        return Manifest.read(
+                Archives.in(place), Manifest.names(Archives.in(place)).getLast());
+    }
+
     @Test
-    void a_backup_says_that_it_lacks_hints_which_only_a_worse_read_got(@TempDir Path directory) throws IOException {
-        try (FakeBackupNode owner = new FakeBackupNode(1, 100);
-                FakeBackupNode rebuilding = new FakeBackupNode(1, 100);
-                FakeNode holder = new FakeNode()) {
-            owner.put("a");
-            rebuilding.isIncomplete = true;
-            AtomicInteger reads = new AtomicInteger();
-            holder.answering(asked -> {
-                if (!asked.uri().contains("part=hints")) {
-                    return Reply.json(MEMBER_WITH_A_HINT);
-                }
-                return reads.incrementAndGet() == 1
-                        ? Reply.problem(409, "storage-broken", "")
-                        : Reply.bytes(new BackupPage(true, List.of(), true).encode());
-            });
-            owner.others = member("n2", holder.url()) + member("n3", rebuilding.url());
+    void a_member_whose_address_nobody_knows_is_only_absent() throws IOException {
+        node(1).others = member("n2", node(2).url()) + member("n3", "http://");
+        assertThat(backUp(ExitStatus.OK).err()).contains("no answer from n3");
+        assertThat(last().content().unanswered()).containsExactly("n3");
+    }
 
-            Run run = Terminal.run("backup", "--to", directory.toString(), "--url", owner.url());
+    @Test
+    void a_backup_of_a_minority_is_marked_and_displaces_no_complete_one() throws IOException {
+        backUp(ExitStatus.OK);
+        String good = last().name();
+        node(2).close();
+        node(3).copy = CopyState.UNCHECKED;
+        node(3).put("only here");
 
-            assertThat(reads).hasValue(2);
-            assertThat(run.status()).isEqualTo(ExitStatus.FAILED);
-            assertThat(run.err()).contains("can't read the hints of n2");
+        Run run = backUp(ExitStatus.FAILED, "--keep", "1s", "--keep-last", "1");
+
+        assertThat(run.err()).contains("fewer than half of the owners", "n3 does not count");
+        assertThat(last().keyCount()).isEqualTo(2);
+        assertThat(last().describe(true).isGood()).isFalse();
+        assertThat(backUp(ExitStatus.OK, "--list").out()).containsOnlyOnce("incomplete");
+        assertThat(Terminal.run("restore", "--from", place.toString(), "--url", node(1).url(), "--give-up", "0")
+                        .err())
+                .contains("using backup " + good);
+    }
+
+    @Test
+    void an_older_manifest_keeps_its_verdict() throws IOException {
+        backUp(ExitStatus.OK);
+        ObjectNode content = (ObjectNode) Json.tree(last().content());
+        content.putArray("unanswered").add("n2").add("n3");
+        Manifest.write(Archives.in(place), "20990101T000000Z", content);
+        assertThat(last().isWhole()).isTrue();
+    }
+
+    @Test
+    void a_foreign_volume_gives_neither_keys_nor_buckets() throws IOException {
+        node(2).wipe("2");
+        node(2).put("foreign");
+        know(node(2), bucket("foreign", 0, 1));
+        assertThat(backUp(ExitStatus.OK).err()).contains("does not have the cluster id of n1");
+        assertThat(last().keyCount()).isEqualTo(1);
+        assertThat(last().content().buckets()).isEmpty();
+    }
+
+    private static void hint(FakeBackupNode node, String... names) {
+        VersionSet state = node.states.firstEntry().getValue();
+        Stream.of(names)
+                .forEach(name -> node.hints.add(new Message.KeyState(Key.of("b", name), StateDigest.of(state), state)));
+    }
+
+    @Test
+    void all_pages_of_hints_are_read() throws IOException {
+        hint(node(2), "x", "y", "z");
+        backUp(ExitStatus.OK);
+        assertThat(last().keyCount()).isEqualTo(4);
+        assertThat(last().isOfAllMembers()).isTrue();
+    }
+
+    @Test
+    void the_hints_of_a_node_that_has_left_the_ring_are_read() throws IOException {
+        nodes.forEach(node -> node.ringMembers = List.of("n1", "n2"));
+        node(1).others =
+                member("n2", node(2).url()) + member("n3", node(3).url()).replace("true", "false");
+        hint(node(3), "x");
+        backUp(ExitStatus.OK);
+        assertThat(last().keyCount()).isEqualTo(2);
+    }
+
+    @Test
+    void an_older_member_with_too_many_hints_is_named_as_lacking() throws IOException {
+        hint(node(2), "x", "y");
+        node(2).catalogue = null;
+        assertThat(backUp(ExitStatus.OK).err()).contains("can't read the hints of n2");
+        assertThat(last().content().unanswered()).containsExactly("n2");
+    }
+
+    private static BucketProperties bucket(String name, int ttlSeconds, long time) {
+        return BucketProperties.builder(name).ttlSeconds(ttlSeconds).time(time).build();
+    }
+
+    private static void know(FakeBackupNode node, BucketProperties... buckets) {
+        Stream.of(buckets).forEach(bucket -> node.catalogue = node.catalogue.with(bucket));
+        Ring ring = new MiniCluster(3, 3).ring;
+        node.buckets = node.catalogue.list(Catalogue.Kind.USED).stream()
+                .map(bucket ->
+                        Json.tree(BucketDescription.forBackup(bucket, ring)).toString())
+                .collect(Collectors.joining(","));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_manifest_has_the_merged_catalogues(boolean isFirstOlder) throws IOException {
+        BucketProperties table = bucket("dropped", 0, 1).with(new TableDefinition("{}", false));
+        know(node(1), table, bucket("sessions", 5, 1), bucket("cut-off", 7, 3));
+        know(node(2), table, bucket("sessions", 5, 1));
+        know(node(3), table.retired().at(2), bucket("sessions", 9, 2), bucket("orders", 0, 2));
+        if (isFirstOlder) {
+            node(1).catalogue = null;
         }
+
+        assertThat(backUp(ExitStatus.OK).err().contains("n1 did not tell when")).isEqualTo(isFirstOlder);
+
+        assertThat(last().content().buckets())
+                .extracting(each -> each.bucket() + " " + each.ttlSeconds())
+                .containsExactly("cut-off 7", "orders 0", "sessions 9");
+    }
+
+    @Test
+    void during_a_ring_change_a_consistent_backup_fails_but_leaves_an_ordinary_one() throws IOException {
+        Reply refusal = Reply.json(
+                Json.tree(new SnapshotState("the ring is changing", 0, 0)).toString());
+        Reply changing = FakeRings.changing(List.of("n1", "n2", "n3"), List.of("n1", "n2", "n4"));
+        nodes.forEach(node -> node.override = asked -> asked.uri().contains("/snapshots/")
+                ? refusal
+                : asked.uri().equals("/v1/cluster/ring") ? changing : null);
+
+        Run run = backUp(ExitStatus.FAILED, "--consistent");
+
+        assertThat(run.err()).contains("no consistent backup was made", "the ring is changing");
+        assertThat(run.out()).doesNotContain("consistent");
+        assertThat(last().isWhole()).isTrue();
+        assertThat(last().content().consistent()).isFalse();
+        assertThat(last().keyCount()).isEqualTo(1);
     }
 
     private static String member(String id, String url) {

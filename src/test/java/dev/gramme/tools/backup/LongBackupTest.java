@@ -14,6 +14,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
@@ -46,7 +47,10 @@ class LongBackupTest {
         /** How many more requests are over the limit of the access key. */
         int overLimit;
 
-        Node() throws IOException {
+        private final String id;
+
+        Node(String id) throws IOException {
+            this.id = id;
             server.answering(this::answer);
         }
 
@@ -56,8 +60,8 @@ class LongBackupTest {
                 return new Reply(429, "application/problem+json", "{}", List.of("Retry-After: 0"));
             }
             if (asked.uri().equals("/v1/backup")) {
-                return Reply.json("{\"cluster\":\"c\",\"node\":\"n\",\"hints\":" + hintedKeys.size() + ",\"owns\":["
-                        + (owns ? "0" : "") + "]}");
+                return Reply.json("{\"cluster\":\"c\",\"node\":\"" + id + "\",\"hints\":" + hintedKeys.size()
+                        + ",\"owns\":[" + (owns ? "0" : "") + "]}");
             }
             if (asked.uri().endsWith("hints")) {
                 return Reply.bytes(page(hintedKeys, true));
@@ -95,8 +99,8 @@ class LongBackupTest {
 
     @BeforeEach
     void two_owners() throws IOException {
-        first = new Node();
-        second = new Node();
+        first = new Node("n1");
+        second = new Node("n2");
         Files.createDirectories(directory.resolve("data"));
         backup = new ParallelBackup(
                 Archives.in(directory),
@@ -124,7 +128,7 @@ class LongBackupTest {
     }
 
     private BitSet read(List<BackupSource> sources) throws IOException, InterruptedException {
-        return backup.run(ALL, sources, true, 1, () -> {});
+        return backup.run(ALL, FakeRings.survey(sources), 1, () -> {});
     }
 
     @Test
@@ -155,14 +159,14 @@ class LongBackupTest {
     void partitions_do_not_wait_one_after_the_other_for_a_node_that_does_not_answer() throws Exception {
         BackupSource source = sources().getFirst();
         first.server.answering(Reply.lost());
-        assertThatThrownBy(() -> source.hints(0)).isInstanceOf(BackupSource.UnavailableException.class);
+        assertThatThrownBy(() -> source.hints(0, null)).isInstanceOf(BackupSource.UnavailableException.class);
         int asked = first.server.asked.size();
-        assertThatThrownBy(() -> source.hints(1)).isInstanceOf(BackupSource.UnavailableException.class);
+        assertThatThrownBy(() -> source.hints(1, null)).isInstanceOf(BackupSource.UnavailableException.class);
         assertThat(first.server.asked).hasSize(asked);
 
         first.server.answering(first::answer);
         nanos += BackupSource.SILENCE_NANOS;
-        assertThat(source.hints(0).complete()).isTrue();
+        assertThat(source.hints(0, null).isLast()).isTrue();
     }
 
     @Test
@@ -183,12 +187,12 @@ class LongBackupTest {
         second.owns = false;
         assertThat(read(sources)).isEqualTo(ALL);
         assertThat(records()).as("until then there is what others hold").isEqualTo(1);
-        assertThat(backup.moved()).isEqualTo(ALL);
+        assertThat(backup.members(PartitionRead::lacking)).containsExactly("n2");
 
         first.ownedKeys.add("b");
         assertThat(read(sources()).isEmpty()).isTrue();
         assertThat(records()).isEqualTo(2);
-        assertThat(backup.moved().isEmpty()).isTrue();
+        assertThat(backup.members(PartitionRead::lacking)).isEmpty();
         assertThat(backup.warnings()).isEmpty();
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.backup.CopyState;
 import dev.gramme.tools.location.Directory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,8 @@ class PartitionBackupTest {
         first = new FakeBackupNode(1, 100);
         second = new FakeBackupNode(1, 100);
         third = new FakeBackupNode(1, 100);
+        second.id = "n2";
+        third.id = "n3";
         Stream.of(first, second, third).forEach(owner -> owner.put("a"));
     }
 
@@ -54,8 +57,7 @@ class PartitionBackupTest {
                 1,
                 Archives.in(directory),
                 new PreviousBackup(Archives.in(directory), List.of(), Instant.EPOCH),
-                members,
-                true,
+                FakeRings.survey(members),
                 copies,
                 () -> hasFailed);
         PartitionBackup.Result result = backup.run();
@@ -110,6 +112,36 @@ class PartitionBackupTest {
         Semaphore copies = after(() -> second.put("b"));
         assertThat(backUp(copies).file().records()).isEqualTo(2);
         assertThat(copies.availablePermits()).isEqualTo(1);
+    }
+
+    @Test
+    void a_member_that_restarts_on_a_foreign_volume_is_no_longer_read() throws IOException {
+        Semaphore copies = after(() -> {
+            second.wipe("2");
+            second.put("foreign");
+        });
+        assertThat(backUp(copies).file().records()).isEqualTo(1);
+    }
+
+    @Test
+    void an_owner_that_restarts_on_an_older_disk_does_not_stand_in_for_the_others() throws IOException {
+        first.override = asked -> {
+            if (asked.uri().contains("part=states")) {
+                first.wipe(first.clusterId);
+                first.copy = CopyState.UNCHECKED;
+            }
+            return null;
+        };
+        assertThat(backUp(new Semaphore(1)).file().from()).containsExactly("n2");
+    }
+
+    @Test
+    void an_owner_that_has_missed_a_purge_brings_no_deleted_value_into_the_backup() throws IOException {
+        first.put("deleted");
+        second.purgedFence = PurgeFence.of(7);
+        third.purgedFence = PurgeFence.of(7);
+        assertThat(backUp(new Semaphore(1)).file().records()).isEqualTo(1);
+        assertThat(fence.value()).isEqualTo(7);
     }
 
     @Test

@@ -22,7 +22,7 @@ class RecentRootsTest {
         node = new FakeNode();
         node.answering(Reply.json("{\"cluster\":\"c\",\"partitionRoots\":["
                 + "{\"partition\":0,\"root\":\"a0\",\"stamp\":7},{\"partition\":3,\"root\":\"a3\"}]}"));
-        roots = new RecentRoots(new ConnectionFlags().newClient().to(node.url()), () -> nanos);
+        roots = new RecentRoots(new ConnectionFlags().newClient().to(node.url()), () -> nanos, overview -> true);
     }
 
     @AfterEach

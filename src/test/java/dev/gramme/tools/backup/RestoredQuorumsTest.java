@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
-import dev.gramme.http.rest.bucket.BucketJson;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.version.ConflictPolicy;
@@ -12,6 +11,7 @@ import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.KnownBuckets;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.runtime.beans.BucketDescription;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -38,7 +38,8 @@ class RestoredQuorumsTest {
                 .time(7)
                 .build()
                 .only(Set.of(BucketProperty.POLICY), 1);
-        Bucket bucket = Json.read(Json.write(BucketJson.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
+        Bucket bucket =
+                Json.read(Json.write(BucketDescription.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
 
         assertThat(plan(bucket).changes())
                 .containsExactly(BucketProperties.builder("b")

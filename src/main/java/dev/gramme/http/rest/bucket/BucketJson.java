@@ -17,17 +17,16 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.runtime.beans.BucketDescription;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.QuorumLimit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Translates between a bucket's properties and their JSON, for {@link BucketResource} and for backups.
+ * Translates between a bucket's properties and their JSON, for {@link BucketResource}.
  *
  * <p>The body of a PUT is partial. It is laid over the JSON of the current properties, and the result is parsed and
  * validated as a whole. This class stores nothing.
@@ -49,18 +48,11 @@ public final class BucketJson {
     void dropRepeatedDefaults(BucketProperties current, ObjectNode change) {
         JsonNode shown = Json.tree(show(current));
         for (String name : List.of("r", "w")) {
-            if (!chosenQuorums(current).contains(name) && shown.path(name).equals(change.get(name))) {
+            if (!BucketDescription.chosenQuorums(current).contains(name)
+                    && shown.path(name).equals(change.get(name))) {
                 change.remove(name);
             }
         }
-    }
-
-    /** Returns those of "r" and "w" that were set for the bucket, and so do not follow the defaults. */
-    private static List<String> chosenQuorums(BucketProperties properties) {
-        return Stream.of(BucketProperty.R, BucketProperty.W)
-                .filter(properties::isChosen)
-                .map(BucketProperty::name)
-                .toList();
     }
 
     /** Returns the properties that the request sets explicitly. */
@@ -163,39 +155,11 @@ public final class BucketJson {
 
     Bucket show(BucketProperties properties, List<String> droppedIndexes) {
         ClusterView view = buckets.view();
-        List<String> chosen = chosenQuorums(properties);
+        List<String> chosen = BucketDescription.chosenQuorums(properties);
         // The field chosenQuorums is shown only if all members know it. A client may send the answer back to an older
         // member, which refuses unknown fields.
         boolean isShown = !chosen.isEmpty()
                 && view.nodesNotUnderstanding(Formats.DEFAULT_QUORUMS).isEmpty();
-        return show(properties, view.ring(), isShown ? chosen : null, droppedIndexes);
-    }
-
-    /** Returns a bucket as a backup has it. That always says which quorums were chosen, also if none was. */
-    public static Bucket forBackup(BucketProperties properties, Ring ring) {
-        return show(properties, ring, chosenQuorums(properties), List.of());
-    }
-
-    private static Bucket show(
-            BucketProperties properties, Ring ring, @Nullable List<String> chosenQuorums, List<String> droppedIndexes) {
-        Map<String, @Nullable Object> fields = new TreeMap<>();
-        // Defaults are left out, because a client may send the answer back to a member that lacks the property.
-        for (BucketProperty<?> property : BucketProperty.ALL) {
-            if (!property.isDefaultIn(properties)) {
-                fields.putAll(property.toJson(properties));
-            }
-        }
-        fields.putAll(BucketProperty.POLICY.toJson(properties));
-        fields.put("bucket", properties.bucket());
-        fields.put("n", ring.replicas());
-        fields.put("r", properties.readQuorum(ring));
-        fields.put("w", properties.writeQuorum(ring));
-        fields.put("chosenQuorums", chosenQuorums);
-        fields.put("consistency", properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL);
-        fields.put("droppedIndexes", droppedIndexes);
-        if (properties.table() instanceof TableDefinition table && !table.isDeleted()) {
-            fields.put("table", table.text());
-        }
-        return Json.fromFields(fields, Bucket.class);
+        return BucketDescription.of(properties, view.ring(), isShown ? chosen : null, droppedIndexes);
     }
 }

@@ -162,7 +162,10 @@ final class BackupPages {
         int partition = asked.partition();
         switch (answer.status()) {
             case OK -> {
-                return reply(answer, asked.section());
+                return reply(answer, asked.section())
+                        .header(
+                                BackupResource.SOURCE,
+                                node.id() + "/" + ring.cluster().clusterId());
             }
             case STORAGE_BROKEN ->
                 throw ProblemKind.STORAGE_BROKEN.exception(
@@ -198,8 +201,10 @@ final class BackupPages {
         if (answer.root() != null) {
             reply.header(BackupResource.ROOT, Long.toHexString(answer.root()));
         }
-        // Hints have only one page. There, "incomplete" means that some are missing.
-        if (!answer.page().complete() && part != BackupSection.HINTS) {
+        if (part != BackupSection.HINTS) {
+            reply.header(BackupResource.COPY, answer.copy().text());
+        }
+        if (!answer.page().complete()) {
             reply.header(
                     BackupResource.NEXT,
                     cursor(answer.page().keyStates().getLast().key()));

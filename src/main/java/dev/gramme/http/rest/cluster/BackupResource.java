@@ -8,14 +8,18 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
-import dev.gramme.http.rest.bucket.BucketJson;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.sources.MergedCatalogue;
 import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.Backups;
+import dev.gramme.runtime.beans.BucketDescription;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -30,6 +34,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +73,12 @@ public class BackupResource {
 
     /** The root of the Merkle tree over what the node holds of the partition, in hexadecimal digits. */
     static final String ROOT = "Gramme-Root";
+
+    /** The {@link CopyState} of the partition at this node. */
+    static final String COPY = "Gramme-Copy";
+
+    /** The ids of this node and its cluster, by which a backup notices a restart on another volume. */
+    static final String SOURCE = "Gramme-Source";
 
     static final String OCTETS = "application/octet-stream";
     private static final List<String> PARAMETERS = List.of("part", "leaves", "after", "only");
@@ -117,7 +128,7 @@ public class BackupResource {
         });
     }
 
-    /** Leaves out the partitions whose trees are not known at the moment. */
+    /** Leaves out the partitions that are not intact, or whose trees are not known at the moment. */
     private Uni<List<PartitionRoot>> roots(List<Integer> owned) {
         List<Uni<BackupReply>> asked = owned.stream()
                 .map(partition -> backups.read(new BackupRequest(partition, BackupSection.ROOT, null)))
@@ -130,7 +141,7 @@ public class BackupResource {
                     List<PartitionRoot> roots = new ArrayList<>();
                     for (int i = 0; i < answers.size(); i++) {
                         BackupReply answer = answers.get(i);
-                        if (answer.root() != null) {
+                        if (answer.root() != null && answer.copy() == CopyState.INTACT) {
                             String root = Long.toHexString(answer.root());
                             roots.add(new PartitionRoot(
                                     owned.get(i),
@@ -164,7 +175,8 @@ public class BackupResource {
                 /* keptKeys= */ true,
                 owned,
                 buckets.catalogue().list(Catalogue.Kind.USED).stream()
-                        .map(each -> BucketJson.forBackup(each, buckets.view().ring()))
+                        .map(each ->
+                                BucketDescription.forBackup(each, buckets.view().ring()))
                         .toList(),
                 roots,
                 backups.millisSinceTransaction(),
@@ -196,6 +208,20 @@ public class BackupResource {
         return requestRunner.run(MeasuredOperation.BACKUP, http, () -> {
             refuseUnknown(http.queryParams(), List.of("page"));
             return pages.readTogether(http.queryParams().getAll("page"), KeyPathFilter.uri(http));
+        });
+    }
+
+    /** Unlike the overview, these pages say when each property was set, so that a backup can merge them. */
+    @GET
+    @Path("catalogue")
+    public Uni<Reply> catalogue(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.BACKUP, http, () -> {
+            refuseUnknown(http.queryParams(), List.of("after"));
+            String after = Objects.requireNonNullElse(http.queryParams().get("after"), "");
+            Message page = new Message.CataloguePage(MergedCatalogue.page(buckets.catalogue(), after));
+            return Uni.createFrom()
+                    .item(Reply.of(200, Reply.Ending.OK)
+                            .body(OCTETS, MessageCodec.encode(page).array()));
         });
     }
 

@@ -7,11 +7,14 @@ import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.hasItem;
 
 import dev.gramme.http.MemoryNode;
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.BundledAnswer;
 import dev.gramme.protocol.message.Message;
@@ -99,6 +102,22 @@ class BackupResourceTest {
     }
 
     @Test
+    void the_catalogue_continues_after_a_name() {
+        given().contentType("application/json")
+                .body("{\"ttlSeconds\":9}")
+                .put("/v1/buckets/zz")
+                .then()
+                .statusCode(200);
+        assertThat(catalogueAfter("z")).extracting(BucketProperties::ttlSeconds).containsExactly(9);
+        assertThat(catalogueAfter("zz")).isEmpty();
+    }
+
+    private static List<BucketProperties> catalogueAfter(String name) {
+        Bytes page = Bytes.of(given().get("/v1/backup/catalogue?after=" + name).asByteArray());
+        return ((Message.CataloguePage) MessageCodec.decode(page)).buckets();
+    }
+
+    @Test
     void several_pages_come_in_one_answer_each_as_it_would_come_alone() {
         write();
         int own = 0;
@@ -117,6 +136,8 @@ class BackupResourceTest {
         assertThat(answers.stream().map(BundledAnswer::status)).containsExactly(200, 200, 409, 200);
         assertThat(answers.getFirst().body().array()).isEqualTo(first.asByteArray());
         assertThat(answers.getFirst().headers())
+                .containsEntry("Gramme-Copy", "intact")
+                .containsKey("Gramme-Source")
                 .containsEntry("Gramme-Next", next)
                 .containsEntry("Gramme-Stamp", Long.toString(MemoryNode.FENCE.value()));
         assertThat(BackupPage.decode(answers.get(1).body().array()).keyStates()).isNotEmpty();

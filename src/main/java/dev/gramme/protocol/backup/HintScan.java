@@ -1,0 +1,77 @@
+package dev.gramme.protocol.backup;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a node's hints of one partition for a backup. The pages follow {@link Key#compareEncoded}, in which hints are
+ * stored, and each key comes once, with its hints for all owners merged.
+ *
+ * @param ownStates resolves the hints that only point to this node's own state of their key
+ * @param isOwner whether the backup reads those states anyway, so that such pointers can be left out
+ */
+public record HintScan(Hints hints, int partition, Function<Key, VersionSet> ownStates, boolean isOwner) {
+    /** Large, because a command before 0.7 reads only the first page. */
+    static final int PAGE_BYTES = 1 << 20;
+
+    /** Bounds the work for a page that has little but pointers. */
+    static final int MAX_KEYS = 8_192;
+
+    private static final int KEYS_AT_ONCE = 256;
+
+    /**
+     * @param after the last key of the previous page; null for the first
+     * @throws dev.gramme.protocol.core.UnreadableException if a hint can't be read now
+     */
+    public BackupPage page(@Nullable Key after, int mostBytes) {
+        Set<NodeId> owners = hints.counts().keySet();
+        List<Message.KeyState> found = new ArrayList<>();
+        long bytes = 0;
+        int scanned = 0;
+        for (List<Key> keys = keys(owners, after); !keys.isEmpty(); keys = keys(owners, keys.getLast())) {
+            for (Key key : keys) {
+                boolean isLast = ++scanned >= MAX_KEYS;
+                // The last key marks the page's position, so it is included even if it has only pointers.
+                VersionSet state = state(owners, key, /* followsPointers= */ !isOwner || isLast);
+                if (!state.isEmpty()) {
+                    found.add(new Message.KeyState(key, StateDigest.of(state), state));
+                    bytes += key.sizeBytes() + StateCodec.sizeHint(state);
+                    if (isLast || bytes >= mostBytes) {
+                        return new BackupPage(true, found, keys(owners, key).isEmpty());
+                    }
+                }
+            }
+        }
+        return new BackupPage(true, found, true);
+    }
+
+    private List<Key> keys(Set<NodeId> owners, @Nullable Key after) {
+        return owners.stream()
+                .flatMap(owner -> hints.keys(owner, partition, after, KEYS_AT_ONCE).stream())
+                .sorted(Key::compareEncoded)
+                .distinct()
+                .limit(KEYS_AT_ONCE)
+                .toList();
+    }
+
+    private VersionSet state(Set<NodeId> owners, Key key, boolean followsPointers) {
+        VersionSet merged = VersionSet.EMPTY;
+        for (NodeId owner : owners) {
+            if (hints.read(partition, key, owner) instanceof VersionSet hint) {
+                merged = merged.merge(hint.isEmpty() && followsPointers ? ownStates.apply(key) : hint);
+            }
+        }
+        return merged;
+    }
+}

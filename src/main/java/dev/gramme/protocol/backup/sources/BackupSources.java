@@ -1,0 +1,137 @@
+package dev.gramme.protocol.backup.sources;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.backup.CopyState;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The nodes that a backup may read, and the rings by which it is judged. The node that the user has named defines the
+ * cluster. Another one is a source only if it has the same cluster id and uses the same ring. Immutable.
+ */
+public final class BackupSources {
+    private final Ring settled;
+    /** Several if operators have committed different changes during a network partition. */
+    private final Set<Ring> proposed = new LinkedHashSet<>();
+
+    private final SortedMap<NodeId, MemberReport> accepted = new TreeMap<>();
+    private final SortedMap<NodeId, String> refused = new TreeMap<>();
+    private final SortedSet<NodeId> absent = new TreeSet<>();
+    private final boolean isOfOneNode;
+    /** Whether a member has a later ring that the named node does not know, and may have removed it by force. */
+    private final boolean isRingDisputed;
+
+    /** @param answering all nodes that have answered, including the named one */
+    public static BackupSources ofCluster(MemberReport named, Collection<MemberReport> answering) {
+        return new BackupSources(named, answering, /* isOfOneNode= */ false);
+    }
+
+    /** For a backup that only promises to have what this node holds. */
+    public static BackupSources ofNode(MemberReport node) {
+        return new BackupSources(node, List.of(node), /* isOfOneNode= */ true);
+    }
+
+    private BackupSources(MemberReport named, Collection<MemberReport> answering, boolean isOfOneNode) {
+        this.isOfOneNode = isOfOneNode;
+        List<Ring> rings = answering.stream()
+                .filter(node -> node.clusterId().equals(named.clusterId()))
+                .map(MemberReport::settled)
+                .toList();
+        // Once a change has ended at any member, writes may go to the new owners alone.
+        this.settled = named.target() instanceof Ring target && rings.contains(target) ? target : named.settled();
+        this.isRingDisputed = rings.stream().anyMatch(ring -> ring.version() > settled.version());
+        answering.forEach(node -> admit(node, named));
+        if (!isOfOneNode) {
+            absent.addAll(settled.memberIds());
+            proposed.forEach(ring -> absent.addAll(ring.memberIds()));
+            absent.removeAll(accepted.keySet());
+        }
+    }
+
+    private void admit(MemberReport node, MemberReport named) {
+        if (!node.clusterId().equals(named.clusterId())) {
+            refused.put(node.id(), "it does not have the cluster id of " + named.id());
+        } else if (!node.uses(settled)) {
+            refused.put(node.id(), "it uses another ring than " + named.id());
+        } else {
+            accepted.put(node.id(), node);
+            if (node.target() instanceof Ring target && !target.equals(settled)) {
+                proposed.add(target);
+            }
+        }
+    }
+
+    public Ring ring() {
+        return settled;
+    }
+
+    public boolean isRingChanging() {
+        return !proposed.isEmpty();
+    }
+
+    /** Returns the nodes whose catalogues, hints and copies belong in the backup. */
+    public Set<NodeId> members() {
+        return Collections.unmodifiableSet(accepted.keySet());
+    }
+
+    /** Returns the nodes that have answered but must not be read, each with the reason. */
+    public SortedMap<NodeId, String> refused() {
+        return Collections.unmodifiableSortedMap(refused);
+    }
+
+    /** Returns the members of the rings that have not answered, or were refused. */
+    public SortedSet<NodeId> absent() {
+        return Collections.unmodifiableSortedSet(absent);
+    }
+
+    boolean isOfOneNode() {
+        return isOfOneNode;
+    }
+
+    /** Includes a former owner that has not seen the end of the change yet, because its hints point to its copy. */
+    List<NodeId> owners(int partition) {
+        return accepted.values().stream()
+                .filter(node ->
+                        settled.owns(node.id(), partition) || node.settled().owns(node.id(), partition))
+                .map(MemberReport::id)
+                .toList();
+    }
+
+    List<NodeId> proposedOwners(int partition) {
+        return proposed.stream()
+                .flatMap(ring -> ring.owners(partition).stream())
+                .filter(accepted::containsKey)
+                .toList();
+    }
+
+    /** Whether these copies overlap every majority of the partition's owners. */
+    boolean areEnough(int partition, Map<NodeId, CopyState> copies) {
+        return count(settled, partition, copies, CopyState.INTACT)
+                        >= (isRingDisputed ? settled.majority() : half(settled))
+                && proposed.stream()
+                        .allMatch(ring -> count(ring, partition, copies, CopyState.RECEIVING) >= half(ring));
+    }
+
+    boolean areMajority(int partition, Map<NodeId, CopyState> copies) {
+        return count(settled, partition, copies, CopyState.INTACT) >= settled.majority();
+    }
+
+    private static int half(Ring ring) {
+        return Math.max(1, Math.ceilDiv(ring.ownersPerPartition(), 2));
+    }
+
+    private static long count(Ring ring, int partition, Map<NodeId, CopyState> copies, CopyState worst) {
+        return ring.owners(partition).stream()
+                .filter(owner -> copies.get(owner) instanceof CopyState copy && copy.compareTo(worst) <= 0)
+                .count();
+    }
+}

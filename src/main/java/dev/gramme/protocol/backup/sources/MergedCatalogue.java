@@ -1,0 +1,45 @@
+package dev.gramme.protocol.backup.sources;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** The catalogue that a backup's sources will have once they have all heard from each other. Not thread-safe. */
+public final class MergedCatalogue {
+    private static final int PAGE_BUCKETS = 4_096;
+    private static final int PAGE_BYTES = 512 << 10;
+
+    private final SortedMap<String, BucketProperties> buckets = new TreeMap<>();
+
+    /** Returns the next buckets of a member, including those of deleted tables; empty after the last. */
+    public static List<BucketProperties> page(Catalogue catalogue, String after) {
+        List<BucketProperties> next = catalogue.tailMap(after + '\0').list(Catalogue.Kind.ANY, "", PAGE_BUCKETS);
+        int count = 0;
+        for (int bytes = 0; count < next.size() && bytes < PAGE_BYTES; count++) {
+            bytes += next.get(count).sizeBytes();
+        }
+        return next.subList(0, count);
+    }
+
+    /** @param pages returns a member's {@link #page} after a name */
+    public void add(Function<String, List<BucketProperties>> pages) {
+        for (List<BucketProperties> page = pages.apply("");
+                !page.isEmpty();
+                page = pages.apply(page.getLast().bucket())) {
+            page.forEach(bucket ->
+                    buckets.merge(bucket.bucket(), bucket, (one, other) -> one.equals(other) ? one : one.merge(other)));
+        }
+    }
+
+    public List<BucketProperties> inUse() {
+        return buckets.values().stream().filter(bucket -> !bucket.isRetired()).toList();
+    }
+
+    /** Whether any member knows that this bucket's table was deleted. */
+    public boolean isRetired(String bucket) {
+        return buckets.get(bucket) instanceof BucketProperties known && known.isRetired();
+    }
+}

@@ -1,0 +1,194 @@
+package dev.gramme.protocol.backup.sources;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.PageFences;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to read a partition for a backup. It tells its caller whom to ask, and keeps the evidence for the
+ * verdict. The caller reads the hints of the {@link #members}, then the Merkle root of each {@link #nextOwner}, and
+ * then the states of the {@link #ownersToRead}. Not thread-safe.
+ */
+public final class PartitionRead {
+    /** How often to read a partition while the read is {@linkplain PageFences#isTorn torn}. */
+    public static final int MAX_ATTEMPTS = 3;
+
+    private final BackupSources sources;
+    private final int partition;
+    private final boolean readsEveryOwner;
+    private final int attempt;
+    private final Set<NodeId> outdated;
+
+    private final Set<NodeId> asked = new TreeSet<>();
+    /** The owners that hold the same, so that reading one of them is enough. */
+    private final Map<Long, List<NodeId>> byRoot = new LinkedHashMap<>();
+    /** The copies that the backup gets, from their own owners or from others with the same root. */
+    private final Map<NodeId, CopyState> copies = new TreeMap<>();
+
+    private final Set<NodeId> failed = new TreeSet<>();
+    private final Set<NodeId> withUnreadHints = new TreeSet<>();
+
+    /** @param readsEveryOwner for snapshots, because owners that agree now may have differed when these were taken */
+    public PartitionRead(BackupSources sources, int partition, boolean readsEveryOwner) {
+        this(sources, partition, readsEveryOwner, 1, Set.of());
+    }
+
+    private PartitionRead(
+            BackupSources sources, int partition, boolean readsEveryOwner, int attempt, Set<NodeId> outdated) {
+        this.sources = sources;
+        this.partition = partition;
+        this.readsEveryOwner = readsEveryOwner;
+        this.attempt = attempt;
+        this.outdated = outdated;
+    }
+
+    /** Returns the same attempt without its answers, which have become too old. */
+    public PartitionRead restarted() {
+        return new PartitionRead(sources, partition, readsEveryOwner, attempt, outdated);
+    }
+
+    public List<NodeId> members() {
+        return sources.members().stream()
+                .filter(member -> !outdated.contains(member))
+                .toList();
+    }
+
+    public void hintsFailed(NodeId member) {
+        withUnreadHints.add(member);
+    }
+
+    /**
+     * Returns null after the last owner. Those that only a proposed ring has are asked only if the others are too few,
+     * because a half-filled copy differs everywhere, and so costs a full read.
+     */
+    public @Nullable NodeId nextOwner() {
+        List<NodeId> owners = new ArrayList<>(sources.owners(partition));
+        // Spreads the load, because the first owner with each root is read.
+        Collections.rotate(owners, -partition);
+        if (!isComplete()) {
+            owners.addAll(sources.proposedOwners(partition));
+        }
+        for (NodeId owner : owners) {
+            if (!outdated.contains(owner) && asked.add(owner)) {
+                return owner;
+            }
+        }
+        return null;
+    }
+
+    public void answered(NodeId owner, long root, CopyState copy) {
+        byRoot.computeIfAbsent(root, first -> new ArrayList<>()).add(owner);
+        copies.put(owner, copy);
+    }
+
+    /** Returns the different roots with which owners have answered. */
+    public List<Long> roots() {
+        return List.copyOf(byRoot.keySet());
+    }
+
+    /** Returns the owners whose states must be merged. If one of them fails, ask again and start over. */
+    public List<NodeId> ownersToRead() {
+        return byRoot.values().stream()
+                .flatMap(same ->
+                        same.stream().filter(owner -> !failed.contains(owner)).limit(readsEveryOwner ? same.size() : 1))
+                .toList();
+    }
+
+    /** Whether an owner's pages came from a worse copy than its root, as after a restart. Then it has failed. */
+    public boolean hasWorsened(NodeId owner, CopyState ofPages) {
+        return ofPages.compareTo(Objects.requireNonNull(copies.get(owner))) > 0;
+    }
+
+    /** Notes that an owner has not delivered its root or its states. Returns whether another one has the same. */
+    public boolean failed(NodeId owner) {
+        failed.add(owner);
+        if (readsEveryOwner) {
+            copies.remove(owner);
+        }
+        byRoot.values().stream()
+                .filter(failed::containsAll)
+                .flatMap(List::stream)
+                .forEach(copies::remove);
+        return copies.containsKey(owner);
+    }
+
+    /** Whether the read has every write that a majority of the partition's owners had acknowledged. */
+    public boolean isComplete() {
+        return sources.isOfOneNode() ? !copies.isEmpty() && lacking().isEmpty() : sources.areEnough(partition, copies);
+    }
+
+    /** Returns the members that may hold writes which this read has missed. */
+    public SortedSet<NodeId> lacking() {
+        SortedSet<NodeId> lacking = new TreeSet<>(failed);
+        lacking.removeAll(copies.keySet());
+        lacking.addAll(withUnreadHints);
+        lacking.addAll(outdated);
+        lacking.addAll(sources.absent());
+        return lacking;
+    }
+
+    /** Whether the read has every acknowledged write. */
+    public boolean isOfAllMembers() {
+        return !sources.isOfOneNode() && isComplete() && lacking().isEmpty();
+    }
+
+    /** Returns the owners whose copies the backup has. */
+    public List<NodeId> copies() {
+        return List.copyOf(copies.keySet());
+    }
+
+    /** Returns those of the {@link #copies()} that are in this state. */
+    public List<NodeId> copies(CopyState state) {
+        return copies.keySet().stream()
+                .filter(owner -> copies.get(owner) == state)
+                .toList();
+    }
+
+    /** Whether the members should be looked up again, because one may have restarted or the ring may have changed. */
+    public boolean deservesSecondTry() {
+        return !isComplete() || !sources.absent().containsAll(lacking());
+    }
+
+    public boolean isBetterThan(PartitionRead other) {
+        return isComplete() == other.isComplete()
+                ? lacking().size() < other.lacking().size()
+                : isComplete();
+    }
+
+    /**
+     * Returns the next attempt if one member had purged tombstones that another may never have seen; otherwise null. If
+     * that happens twice, the other one runs on an older copy of its disk, and the last attempt leaves it out.
+     *
+     * @param fences of each member's answers in this attempt
+     */
+    public @Nullable PartitionRead nextAttempt(Function<NodeId, PageFences> fences) {
+        PageFences all = members().stream().map(fences).reduce(PageFences.NONE, PageFences::with);
+        if (!all.isTorn() || attempt == MAX_ATTEMPTS) {
+            return null;
+        }
+        Set<NodeId> behind = new TreeSet<>(members());
+        behind.removeIf(member -> !fences.apply(member).fence().isOlderThan(all.purgedFence()));
+        boolean leavesOut = attempt + 1 == MAX_ATTEMPTS && canDoWithout(behind);
+        return new PartitionRead(sources, partition, readsEveryOwner, attempt + 1, leavesOut ? behind : Set.of());
+    }
+
+    /** It takes a majority to overrule a copy that seems intact. */
+    private boolean canDoWithout(Set<NodeId> members) {
+        Map<NodeId, CopyState> others = new TreeMap<>(copies);
+        others.keySet().removeAll(members);
+        return sources.areEnough(partition, others)
+                && (Collections.disjoint(members, copies(CopyState.INTACT)) || sources.areMajority(partition, others));
+    }
+}

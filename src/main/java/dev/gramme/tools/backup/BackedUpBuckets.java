@@ -1,0 +1,113 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.Bucket;
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.backup.sources.MergedCatalogue;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.runtime.beans.BucketDescription;
+import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.RestClient;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Collects the buckets and tables for a manifest from all members, because any one of them may have been cut off. */
+final class BackedUpBuckets {
+    private final MergedCatalogue merged = new MergedCatalogue();
+    /** The members that are in {@link #merged}. */
+    private final Set<String> dated = new HashSet<>();
+    /** The latest answer of each member, including those that have gone since. */
+    private final Map<String, BackupOverview> overviews = new LinkedHashMap<>();
+
+    /** Fetches the times of the properties only if the members disagree. */
+    void add(List<BackupSource> sources) {
+        sources.forEach(source -> overviews.put(source.id(), source.overview()));
+        if (!agree()) {
+            sources.forEach(this::fetch);
+        }
+    }
+
+    private boolean agree() {
+        return overviews.values().stream()
+                        .map(BackupOverview::buckets)
+                        .distinct()
+                        .count()
+                == 1;
+    }
+
+    private void fetch(BackupSource source) {
+        try {
+            merged.add(after -> page(source.client(), after));
+            dated.add(source.id());
+        } catch (RestClient.RequestFailedException | MalformedException olderOrAway) {
+            dated.remove(source.id());
+        }
+    }
+
+    private static List<BucketProperties> page(RestClient node, String after) {
+        HttpResponse<byte[]> answer =
+                node.send("/v1/backup/catalogue?after=" + after, RestClient.DEFAULT_PATIENCE, request -> request);
+        if (answer.statusCode() == 200
+                && MessageCodec.decode(Bytes.of(answer.body())) instanceof Message.CataloguePage page) {
+            return page.buckets();
+        }
+        throw new RestClient.RequestFailedException(ProblemText.describe(answer), false);
+    }
+
+    /**
+     * A member before 0.7 does not tell when its properties were set. So its buckets are kept unless they are known to
+     * be deleted, and each gets the properties that most members have.
+     */
+    List<Bucket> list(Ring ring) {
+        if (agree()) {
+            return overviews.values().iterator().next().buckets();
+        }
+        SortedMap<String, List<Bucket>> votes = new TreeMap<>();
+        merged.inUse()
+                .forEach(bucket -> votes.put(
+                        bucket.bucket(),
+                        new ArrayList<>(Collections.nCopies(
+                                Math.max(1, dated.size()), BucketDescription.forBackup(bucket, ring)))));
+        for (BackupOverview member : undated()) {
+            // Before 0.6, a member does not show all properties.
+            member.buckets().stream()
+                    .filter(bucket -> !merged.isRetired(bucket.bucket())
+                            && (member.filters() || !votes.containsKey(bucket.bucket())))
+                    .forEach(bucket -> votes.computeIfAbsent(bucket.bucket(), first -> new ArrayList<>())
+                            .add(bucket));
+        }
+        return votes.values().stream()
+                .map(all -> Collections.max(all, Comparator.comparingInt(each -> Collections.frequency(all, each))))
+                .toList();
+    }
+
+    private List<BackupOverview> undated() {
+        return overviews.values().stream()
+                .filter(member -> !dated.contains(member.node()))
+                .toList();
+    }
+
+    Optional<String> warning() {
+        return agree() || undated().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "the members disagree about buckets or tables, and "
+                                + undated().stream().map(BackupOverview::node).collect(Collectors.joining(", "))
+                                + " did not tell when theirs were changed, which needs version 0.7. Check them after a restore");
+    }
+}

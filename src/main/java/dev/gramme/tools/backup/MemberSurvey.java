@@ -1,0 +1,99 @@
+package dev.gramme.tools.backup;
+
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.cluster.RingOwners;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.backup.sources.BackupSources;
+import dev.gramme.protocol.backup.sources.MemberReport;
+import dev.gramme.tools.rest.MemberAddress;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RingMembers;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The members that a backup has found at one moment.
+ *
+ * @param sources those that it may read. The first has the newest version, and is the named node if possible
+ * @param absences why nodes did not answer
+ */
+record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<String, String> absences) {
+    static MemberSurvey ofNode(RestClient node, LongAdder fetched) {
+        BackupSource source = new BackupSource(node, fetched);
+        return new MemberSurvey(BackupSources.ofNode(report(source)), List.of(source), new TreeMap<>());
+    }
+
+    /** @throws RestClient.RequestFailedException if no node answers at the given URLs */
+    static MemberSurvey ofCluster(RestClient given, LongAdder fetched) {
+        RingMembers members = RingMembers.findWithOutsiders(given);
+        MemberReport named = report(new BackupSource(given, fetched));
+        List<BackupSource> sources = new ArrayList<>();
+        List<MemberReport> reports = new ArrayList<>();
+        SortedMap<String, String> absences = new TreeMap<>(members.absent());
+        for (MemberAddress member : members.found()) {
+            try {
+                BackupSource source = new BackupSource(given.to(member.url()), fetched);
+                if (!source.id().equals(member.id())) {
+                    absences.put(member.id(), source.id() + " answers at its address");
+                } else if (named.hasMember(source.nodeId()) || source.mayHaveHints()) {
+                    reports.add(report(source));
+                    sources.add(source);
+                }
+            } catch (RestClient.RequestFailedException e) {
+                absences.put(member.id(), String.valueOf(e.getMessage()));
+            }
+        }
+        BackupSources choice = BackupSources.ofCluster(named, reports);
+        sources.removeIf(source -> !choice.members().contains(source.nodeId()));
+        if (sources.isEmpty()) {
+            throw new RestClient.RequestFailedException(
+                    "no member of the ring can be read: " + choice.refused() + "; " + RingMembers.describe(absences),
+                    false);
+        }
+        sources.sort(
+                Comparator.comparing((BackupSource source) -> !source.overview().filters())
+                        .thenComparing(source -> !source.nodeId().equals(named.id())));
+        return new MemberSurvey(choice, sources, absences);
+    }
+
+    private static MemberReport report(BackupSource source) {
+        RingOwners rings = source.client().get("/v1/cluster/ring", RingOwners.class);
+        return new MemberReport(
+                source.nodeId(),
+                source.overview().cluster() + "/"
+                        + Objects.requireNonNullElse(source.overview().clusterId(), ""),
+                ring(rings),
+                rings.next() instanceof RingOwners next ? ring(next) : null);
+    }
+
+    /** Zones and weights do not matter to a backup. */
+    private static Ring ring(RingOwners shown) {
+        SortedMap<NodeId, RingMember> members = new TreeMap<>();
+        shown.ring().members().stream()
+                .map(NodeId::new)
+                .forEach(id -> members.put(id, new RingMember(id, "", RingMember.DEFAULT_WEIGHT)));
+        List<List<NodeId>> owners = shown.owners().stream()
+                .map(names -> names.stream().map(NodeId::new).toList())
+                .toList();
+        return new Ring(shown.ring().version(), shown.ring().replicas(), members, owners);
+    }
+
+    /** Returns the cluster's name, id and settings. */
+    BackupOverview overview() {
+        return sources.getFirst().overview();
+    }
+
+    BackupSource source(NodeId id) {
+        return sources.stream()
+                .filter(source -> source.id().equals(id.name()))
+                .findFirst()
+                .orElseThrow();
+    }
+}

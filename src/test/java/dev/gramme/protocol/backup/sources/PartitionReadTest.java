@@ -1,0 +1,115 @@
+package dev.gramme.protocol.backup.sources;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.backup.CopyState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Each ring has one partition, and each letter names one of its owners. */
+class PartitionReadTest {
+    private static List<NodeId> ids(String letters) {
+        return letters.chars()
+                .mapToObj(letter -> new NodeId(Character.toString(letter)))
+                .toList();
+    }
+
+    private static Ring ring(long version, String owners) {
+        SortedMap<NodeId, RingMember> members = new TreeMap<>();
+        ids(owners).forEach(id -> members.put(id, new RingMember(id, "", RingMember.DEFAULT_WEIGHT)));
+        return new Ring(version, owners.length(), members, List.of(ids(owners)));
+    }
+
+    private final List<MemberReport> answering = new ArrayList<>();
+    private final Map<String, CopyState> copies = new TreeMap<>();
+
+    private void answer(String members, Ring settled, @Nullable Ring target) {
+        ids(members).forEach(id -> answering.add(new MemberReport(id, "1", settled, target)));
+    }
+
+    /** The first that has answered is the named node, and all owners have the same root. */
+    private PartitionRead read() {
+        PartitionRead read = new PartitionRead(BackupSources.ofCluster(answering.getFirst(), answering), 0, false);
+        for (NodeId owner = read.nextOwner(); owner != null; owner = read.nextOwner()) {
+            read.answered(owner, 1, copies.getOrDefault(owner.name(), CopyState.INTACT));
+        }
+        return read;
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a,a,true",
+        "ab,b,true",
+        "abc,c,false",
+        "abc,bc,true",
+        "abcd,a,false",
+        "abcd,ad,true",
+        "abcde,ab,false",
+        "abcde,ace,true"
+    })
+    void half_of_the_owners_make_a_read_complete(String owners, String up, boolean isComplete) {
+        answer(up, ring(1, owners), null);
+        assertThat(read().isComplete()).isEqualTo(isComplete);
+        assertThat(read().isOfAllMembers()).isEqualTo(up.equals(owners));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abcd,abc,true", "ab,ab,true", "bcd,bcd,true", "bc,bc,false", "ad,ad,false"})
+    void a_change_needs_half_of_both_rings(String up, String asked, boolean isComplete) {
+        answer(up, ring(1, "abc"), ring(2, "abd"));
+        copies.put("d", CopyState.RECEIVING);
+        assertThat(read().isComplete()).isEqualTo(isComplete);
+        assertThat(read().copies()).isEqualTo(ids(asked));
+    }
+
+    @Test
+    void once_a_change_has_ended_anywhere_all_new_owners_are_read() {
+        answer("acd", ring(1, "abc"), ring(2, "abd"));
+        answer("b", ring(2, "abd"), null);
+        assertThat(read().copies()).isEqualTo(ids("abcd"));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"RECEIVING", "UNCHECKED"})
+    void only_an_intact_copy_counts_in_the_settled_ring(CopyState copy) {
+        answer("ab", ring(1, "abc"), null);
+        copies.put("b", copy);
+        assertThat(read().isComplete()).isFalse();
+    }
+
+    @Test
+    void a_wiped_founder_with_a_ring_of_its_own_is_no_source() {
+        answer("b", ring(2, "abc"), null);
+        answer("a", ring(1, "a"), null);
+        assertThat(read().lacking()).containsExactlyElementsOf(ids("ac"));
+    }
+
+    @Test
+    void a_member_that_was_removed_by_force_makes_no_complete_backup_alone() {
+        answer("a", ring(1, "ab"), null);
+        answer("b", ring(2, "b"), null);
+        assertThat(read().isComplete()).isFalse();
+    }
+
+    @Test
+    void a_failed_owner_counts_while_another_one_can_deliver_the_same() {
+        answer("ab", ring(1, "abc"), null);
+        PartitionRead read = read();
+        read.failed(new NodeId("a"));
+        assertThat(read.ownersToRead()).isEqualTo(ids("b"));
+        assertThat(read.isComplete()).isTrue();
+        read.failed(new NodeId("b"));
+        assertThat(read.isComplete()).isFalse();
+    }
+}

@@ -1,0 +1,31 @@
+package dev.gramme.sim.backups;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.protocol.backup.sources.MemberReport;
+import dev.gramme.protocol.backup.sources.PartitionRead;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.List;
+
+/** The places at which a mutant changes how a backup is made. */
+public interface BackupTampering {
+    default MemberReport memberReport(MemberReport report) {
+        return report;
+    }
+
+    default ReplicaStatus statusOfCopy(ReplicaStatus status) {
+        return status;
+    }
+
+    default BackupPage hintPage(BackupPage page) {
+        return page;
+    }
+
+    default List<Catalogue> cataloguesToMerge(List<Catalogue> all) {
+        return all;
+    }
+
+    default boolean isComplete(PartitionRead read) {
+        return read.isComplete();
+    }
+}

@@ -1,0 +1,22 @@
+package dev.gramme.sim.backups;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.sources.MergedCatalogue;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * A simulated backup that was called complete.
+ *
+ * @param ofAllMembers the partitions for which no member is lacking
+ * @param catalogues those of its sources, as they were when it began
+ */
+public record MadeBackup(
+        long beganNanos,
+        SortedMap<Key, VersionSet> states,
+        BitSet ofAllMembers,
+        MergedCatalogue buckets,
+        List<Catalogue> catalogues) {}

@@ -1,0 +1,57 @@
+package dev.gramme.sim.mutants;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.sources.MemberReport;
+import dev.gramme.protocol.backup.sources.PartitionRead;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.sim.Tampering;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+
+/** Mutants that call a backup complete although it is not. */
+final class BackupMutants {
+    private BackupMutants() {}
+
+    /** A backup is complete with one intact copy of each partition. */
+    static final class CountsMinority implements Tampering {
+        @Override
+        public boolean isComplete(PartitionRead read) {
+            return !read.copies(CopyState.INTACT).isEmpty();
+        }
+    }
+
+    /** A backup counts an owner that is being rebuilt. */
+    static final class CountsIncompleteCopies implements Tampering {
+        @Override
+        public ReplicaStatus statusOfCopy(ReplicaStatus status) {
+            return status == ReplicaStatus.NOT_OWNER ? status : ReplicaStatus.OK;
+        }
+    }
+
+    /** A backup takes the first page of a member's hints for all of them. */
+    static final class ReadsOneHintPage implements Tampering {
+        @Override
+        public BackupPage hintPage(BackupPage page) {
+            return new BackupPage(true, page.keyStates(), true);
+        }
+    }
+
+    /** A backup reads whoever answers at a member's address. */
+    static final class IgnoresClusterIds implements Tampering {
+        @Override
+        public MemberReport memberReport(MemberReport report) {
+            return new MemberReport(report.id(), "", report.settled(), report.target());
+        }
+    }
+
+    /** A backup has only the catalogue of the member that knows the fewest buckets. */
+    static final class TakesOneCatalogue implements Tampering {
+        @Override
+        public List<Catalogue> cataloguesToMerge(List<Catalogue> all) {
+            return List.of(Collections.min(all, Comparator.comparingInt(Catalogue::size)));
+        }
+    }
+}
