@@ -24,6 +24,7 @@ import dev.gramme.protocol.backup.snapshot.SnapshotReply;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.clock.ClusterTime;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.ControlPlane;
@@ -562,6 +563,11 @@ public final class NodeProcess {
         } else if (event instanceof DataEvent.Received(NodeId from, Message.CoordinatePut put)
                 && put.command() instanceof PutCommand command) {
             recordArrival(command);
+            if (!view().understands(from, Formats.CLOCKS)) {
+                cluster.history()
+                        .shortenedWindows()
+                        .recordUndatedArrival(command, cluster.timeline().nowNanos());
+            }
         }
         cluster.times().observe(this, event instanceof DataEvent.Put || event instanceof DataEvent.PutTogether);
     }

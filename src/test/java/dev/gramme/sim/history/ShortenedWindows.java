@@ -6,8 +6,10 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.sim.engine.Timeline;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ public final class ShortenedWindows {
     private final NodeTimes times;
     private final PurgedStates purged;
     private final Map<Name, LongSummaryStatistics> arrivals = new HashMap<>();
+    private final Set<Name> datedTooLate = new HashSet<>();
     private RetryWindow window = RetryWindow.DEFAULT;
 
     ShortenedWindows(NodeTimes times, PurgedStates purged) {
@@ -41,9 +44,22 @@ public final class ShortenedWindows {
                 .accept(nowNanos);
     }
 
+    /** Records that a copy is dated only by its arrival, because its sender or receiver is older than 0.6. */
+    public void recordUndatedArrival(PutCommand copy, long nowNanos) {
+        Name name = new Name(copy.key(), copy.action().idempotencyKey());
+        if (Bucket.isStrong(copy.key())
+                && nowNanos + WAITING_NANOS - arrivals.get(name).getMin() > window.strongMillis() * Timeline.MILLI) {
+            datedTooLate.add(name);
+        }
+    }
+
     /** Returns why the key may have forgotten the write before its last copy came; else null. */
     public @Nullable Excuse excuse(Key key, String idempotencyKey) {
-        LongSummaryStatistics copies = arrivals.get(new Name(key, Bytes.utf8(idempotencyKey)));
+        Name name = new Name(key, Bytes.utf8(idempotencyKey));
+        if (datedTooLate.contains(name)) {
+            return Excuse.RETRY_WINDOW_OVER;
+        }
+        LongSummaryStatistics copies = arrivals.get(name);
         if (copies == null || copies.getMax() - copies.getMin() < FORWARDING_NANOS) {
             return null;
         }
