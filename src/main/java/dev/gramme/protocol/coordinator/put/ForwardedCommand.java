@@ -4,7 +4,6 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
-import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
@@ -403,18 +402,12 @@ public final class ForwardedCommand extends Operation {
     private void timedOut(EventContext event) {
         ForwardAttempt last = candidates.silent().getLast();
         if (context.hedging().mayAskFallback(last.kind, last.sentNanos, event.nanos())
-                || isCutOffFromOwners(last.node, event.cluster().view())) {
+                || Hedging.isCutOffFromOwners(
+                        last.node, partition, event.cluster().view())) {
             tryNext(event);
         } else {
             retryNanos = event.nanosIn(context.limits().replicaTimeoutMillis());
         }
-    }
-
-    /** A suspect may only be overloaded. If all other owners are down too, a network partition is likelier. */
-    private boolean isCutOffFromOwners(NodeId silent, ClusterView view) {
-        return view.suspects().contains(silent)
-                && view.topology().owners(request.partition()).stream()
-                        .allMatch(owner -> owner.equals(silent) || !view.mayAnswer(owner));
     }
 
     private void answerIndeterminate(String why, EventContext event) {

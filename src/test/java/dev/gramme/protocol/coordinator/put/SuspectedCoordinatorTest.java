@@ -2,25 +2,35 @@ package dev.gramme.protocol.coordinator.put;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SuspectedCoordinatorTest {
     private final MiniCluster nodes = new MiniCluster(4, 3);
 
-    @Test
-    void puts_move_on_from_a_silent_suspect_when_the_hedging_budget_is_spent() {
+    private void askCutOffNode(BiConsumer<NodeId, Key> request) {
         Key first = Key.of("b", "k");
         NodeId asked = nodes.nonOwner(first);
         NodeId suspect = nodes.owners(first).getFirst();
-        nodes.owners(first).stream().skip(1).forEach(nodes::down);
         nodes.silentlyDown(suspect);
+        // Once an owner is known as slow, gets ask all owners before any fallback.
+        for (int i = 0; i < 10; i++) {
+            nodes.send(asked, nodes.command(first, CausalContext.EMPTY, "v"));
+        }
+        while (nodes.puts.size() < 10) {
+            nodes.pass(5);
+        }
+        nodes.puts.clear();
+        nodes.owners(first).stream().skip(1).forEach(nodes::down);
         nodes.publish(suspect, new Liveness(Liveness.State.SUSPECT, true));
 
         Stream.iterate(0, i -> i + 1)
@@ -28,14 +38,25 @@ class SuspectedCoordinatorTest {
                 .filter(key -> !nodes.owners(key).contains(asked))
                 .limit(100)
                 .forEach(key -> {
-                    nodes.send(
-                            asked,
-                            nodes.command(key, CausalContext.EMPTY, "v")
-                                    .withOptions(MiniCluster.options(0, 1, false, 700)));
-                    nodes.pass(10);
+                    request.accept(asked, key);
+                    nodes.pause(1);
                 });
         nodes.pass(1_000);
+    }
+
+    @Test
+    void puts_move_on_from_a_silent_suspect_when_the_hedging_budget_is_spent() {
+        askCutOffNode((asked, key) -> nodes.send(
+                asked,
+                nodes.command(key, CausalContext.EMPTY, "v").withOptions(MiniCluster.options(0, 1, false, 700))));
 
         assertThat(nodes.puts.values()).hasSize(100).hasOnlyElementsOfType(PutOutcome.Written.class);
+    }
+
+    @Test
+    void gets_move_on_from_a_silent_suspect_when_the_hedging_budget_is_spent() {
+        askCutOffNode((asked, key) -> nodes.send(asked, new GetCommand(key, MiniCluster.options(1, 0, false, 700))));
+
+        assertThat(nodes.gets.values()).hasSize(100).hasOnlyElementsOfType(GetOutcome.Read.class);
     }
 }
