@@ -60,8 +60,11 @@ public record AvailabilityRule(SimCluster cluster) {
         int partition = cluster.partitionOf(key);
         boolean hasReadErrors =
                 able.removeIf(n -> cluster.node(n).disk().readErrors().affects(partition));
-        // A read can't count on a fallback in place of an owner that is up but can't read its copy.
-        boolean needsOwners = strict || (hasReadErrors && !writing);
+        boolean hasLostCopy = topology(asked).owners(partition).stream()
+                .anyMatch(n -> connected.contains(n)
+                        && cluster.node(n).disk().incompletePartitions().isDamaged(partition));
+        // A read can't count on a fallback in place of an owner that is up but has lost its copy or can't read it.
+        boolean needsOwners = strict || ((hasReadErrors || hasLostCopy) && !writing);
         // Any owner may be the only one to which a strict write can be forwarded.
         if (strict
                 && writing

@@ -48,14 +48,14 @@ public final class OnlyDueItemsVanish {
     List<String> leftOver(long dueSeconds) {
         List<String> findings = new ArrayList<>();
         long nowSeconds = readClocks().getMax();
-        for (TableLife life : tables) {
+        for (TableLife life : List.copyOf(tables)) {
             if (!(bucketOf(life) instanceof BucketProperties bucket)) {
                 continue;
             }
             if (bucket.isRetired() && !TableDefinition.DELETED.equals(bucket.table())) {
                 findings.add("the deleted table " + life.bucket + " is not emptied");
             }
-            for (TableLife.Session session : life.sessions) {
+            for (TableLife.Session session : List.copyOf(life.sessions)) {
                 boolean isExpired = life.disabling == TableLife.Progress.NONE
                         && session.renewal == TableLife.Progress.NONE
                         && session.endsSeconds < dueSeconds
@@ -83,12 +83,12 @@ public final class OnlyDueItemsVanish {
     }
 
     List<String> lost() {
-        for (TableLife life : tables) {
+        for (TableLife life : List.copyOf(tables)) {
             BucketProperties bucket = bucketOf(life);
             if (bucket != null && life.mayBeDeleted && bucket.isRetired()) {
                 continue;
             }
-            for (TableLife.Session session : life.sessions) {
+            for (TableLife.Session session : List.copyOf(life.sessions)) {
                 Item item = bucket == null ? null : read(life, session);
                 checkKept(session, item != null);
                 if (item != null && item.get(TableLife.CONTENT) == null && judges(session.put.excuseForLoss())) {
