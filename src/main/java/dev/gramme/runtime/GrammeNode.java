@@ -20,6 +20,7 @@ import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.runtime.settings.StartRefusedException;
+import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.transport.HostAndPort;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
@@ -293,8 +294,18 @@ public class GrammeNode implements LocalNode {
     }
 
     @Override
-    public Optional<String> inboundBlock() {
-        return running().parts.vitals.inboundBlock();
+    public Optional<String> isolation() {
+        return running().parts.vitals.isolation();
+    }
+
+    @Override
+    public Optional<String> whyAway(NodeId member) {
+        return running()
+                .parts
+                .absences
+                .latest()
+                .getOrDefault(member.name(), Absence.SILENT)
+                .reason();
     }
 
     @Override

@@ -29,9 +29,12 @@ import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.runtime.metrics.SiteMetrics;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.traffic.NodeTraffic;
+import dev.gramme.runtime.vitals.Absences;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.transport.PeerTransport;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -65,6 +68,10 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private final CorrectedClock clock = new CorrectedClock();
     private volatile Runnable onNewView = () -> {};
     private volatile boolean isClosed;
+
+    /** Only the first error is announced, because later ones are its effects. */
+    private final AtomicBoolean hasFailed = new AtomicBoolean();
+
     private volatile ClusterView view;
     private volatile Catalogue buckets = Catalogue.EMPTY;
     private volatile @Nullable AccessKeyTable accessKeys;
@@ -313,7 +320,14 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
 
     @Override
     public void stop(String reason, @Nullable Throwable cause) {
-        onStop.accept(reason, cause);
+        try {
+            if (connections != null && !hasFailed.getAndSet(true)) {
+                PeerTransport transport = bridge().transport();
+                transport.peers().keySet().forEach(peer -> transport.send(peer, Absences.lastWords(reason)));
+            }
+        } finally {
+            onStop.accept(reason, cause);
+        }
     }
 
     @Override

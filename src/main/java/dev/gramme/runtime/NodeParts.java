@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.ControlPlane;
@@ -36,6 +37,8 @@ import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
 import dev.gramme.runtime.traffic.ClusterTop;
 import dev.gramme.runtime.traffic.TrafficTimer;
+import dev.gramme.runtime.vitals.Absences;
+import dev.gramme.runtime.vitals.MachineSensors;
 import dev.gramme.runtime.vitals.NodeSensors;
 import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
@@ -80,6 +83,7 @@ final class NodeParts {
     final StorageWatch storageWatch;
     final BackupAge backupAge;
     final VitalsWatch vitals;
+    final Absences absences = new Absences();
 
     private final SharedBackgroundController background;
     private final PlainTraffic plainTraffic;
@@ -140,7 +144,10 @@ final class NodeParts {
         changes = new ChangesLoop(settings.self(), loops, control, environment, vertx);
         TransactionLoop transactions = new TransactionLoop(settings.self(), loops, environment, vertx);
         peerBridge = PeerBridge.open(
-                settings, certificates, vertx, new MessageRouter(loops, control, reports, changes, transactions));
+                settings,
+                certificates,
+                vertx,
+                new MessageRouter(loops, control, reports, changes, transactions, this::memberStopped));
         openAccess = new OpenAccess(http, settings.storage().directory().toString(), environment::accessKeys);
         environment.connect(loops, control, peerBridge, openAccess, transactions);
 
@@ -166,8 +173,17 @@ final class NodeParts {
                 vertx,
                 environment.stopOnFailureOf("a background delete or the upkeep of tables"));
         tables = bulkDeletes.tables(settings.self(), control, environment);
+        MachineSensors machine = new MachineSensors(
+                HostAndPort.parse(http).port(), peerBridge.transport().port(), storageWatch::inodes);
         vitals = new NodeSensors(control, loops, storage, loadMeters)
-                .watch(settings.self(), environment.readers(), peerBridge.transport(), bulkDeletes, vertx);
+                .watch(
+                        settings.self(),
+                        environment.readers(),
+                        peerBridge.transport(),
+                        bulkDeletes,
+                        absences,
+                        machine,
+                        vertx);
         problemSources = new ProblemSources(
                 control,
                 storage,
@@ -200,6 +216,11 @@ final class NodeParts {
                         .map(member -> member.id())
                         .toList(),
                 (to, message) -> environment.bridge().transport().send(to, message));
+    }
+
+    private void memberStopped(NodeId member, String error) {
+        LOG.warnf("a process of %s has stopped: %s", member, error);
+        absences.stopped(member, control.view().bootId(member), error);
     }
 
     private DataLoops dataLoops() {

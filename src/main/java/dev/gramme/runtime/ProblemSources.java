@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
+import dev.gramme.protocol.membership.MemberWarnings;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.NodeProblem;
 import dev.gramme.runtime.doctor.Rule;
@@ -66,7 +67,12 @@ final class ProblemSources {
      */
     List<NodeProblem> problems() {
         ClusterSnapshot cluster = control.cluster();
-        List<NodeProblem> problems = new ArrayList<>(Rule.NODE_PROBLEM.problems(cluster.problems()));
+        List<NodeProblem> problems = new ArrayList<>();
+        for (String text : cluster.problems()) {
+            problems.add(
+                    (text.startsWith(MemberWarnings.DUPLICATE) ? Rule.DUPLICATE_ID : Rule.NODE_PROBLEM).problem(text));
+        }
+        vitals.shutOut().map(Rule.NOT_ACCEPTED::problem).ifPresent(problems::add);
         cluster.disputes().problem().map(Rule.FOREIGN_VOLUME::problem).ifPresent(problems::add);
         vitals.inboundBlock().map(Rule.INBOUND_BLOCKED::problem).ifPresent(problems::add);
         NodeHealth.ofDisk(storage.status()).ifPresent(problems::add);
@@ -75,7 +81,10 @@ final class ProblemSources {
         }
         environment.marks().rollback().map(Rule.DISK_ROLLED_BACK::problem).ifPresent(problems::add);
         environment.reports().strayWrites().map(Rule.STRAY_WRITES::problem).ifPresent(problems::add);
-        antiEntropy.rebuild().obstacle().map(Rule.NODE_PROBLEM::problem).ifPresent(problems::add);
+        if (vitals.isolation().isEmpty()) {
+            // Its advice is to remove the missing owners, which is wrong if this node is the one that is cut off.
+            antiEntropy.rebuild().obstacle().map(Rule.NODE_PROBLEM::problem).ifPresent(problems::add);
+        }
         problems.addAll(Rule.NODE_PROBLEM.problems(seeds.problems()));
         problems.addAll(Rule.MIXED_SETTINGS.problems(settingsWatch.problems()));
         following.ifPresent(loop -> problems.addAll(Rule.SCALING_BLOCKED.problems(loop.problems())));

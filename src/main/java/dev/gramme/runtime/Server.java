@@ -4,6 +4,7 @@ import dev.gramme.runtime.log.StartMessages;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.runtime.settings.StartRefusedException;
+import dev.gramme.runtime.vitals.FailedStart;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Inject;
@@ -29,11 +30,13 @@ public final class Server implements QuarkusApplication {
     private static final Logger LOG = Logger.getLogger("gramme");
 
     private final GrammeNode node;
+    private final NodeConfig config;
     private final StartMessages messages;
 
     @Inject
     public Server(GrammeNode node, NodeConfig config) {
         this.node = node;
+        this.config = config;
         this.messages = new StartMessages(config.get(Settings.LOG_FORMAT));
     }
 
@@ -43,6 +46,7 @@ public final class Server implements QuarkusApplication {
             node.start();
         } catch (StartRefusedException e) {
             LOG.debug("the node refused to start", e);
+            FailedStart.announce(config, String.valueOf(e.getMessage()));
             messages.error(String.valueOf(e.getMessage()));
             return REFUSED;
         }

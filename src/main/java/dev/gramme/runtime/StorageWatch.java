@@ -7,6 +7,8 @@ import dev.gramme.runtime.log.RebuildLog;
 import dev.gramme.runtime.metrics.DiskSpace;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.runtime.vitals.Inodes;
+import dev.gramme.runtime.vitals.Sensors;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.StorageStatus;
 import io.vertx.core.Vertx;
@@ -32,6 +34,8 @@ final class StorageWatch implements AutoCloseable {
     private final AtomicBoolean isAskingDisk = new AtomicBoolean();
 
     private volatile DiskSpace space;
+    private volatile Sensors.Use inodes = Sensors.Use.UNKNOWN;
+    private long readings;
     private long timer = -1;
 
     StorageWatch(Path directory, NodeStorage storage, AntiEntropy antiEntropy, NodeMetrics metrics, Vertx vertx) {
@@ -47,6 +51,10 @@ final class StorageWatch implements AutoCloseable {
     /** The latest reading. */
     DiskSpace space() {
         return space;
+    }
+
+    Sensors.Use inodes() {
+        return inodes;
     }
 
     void start() {
@@ -73,13 +81,23 @@ final class StorageWatch implements AutoCloseable {
         logRebuild();
         diskLog.update(DiskSpeed.of(storage.fsyncTimes()));
         if (isAskingDisk.compareAndSet(false, true)) {
-            vertx.executeBlocking(() -> DiskSpace.of(directory), false)
+            vertx.executeBlocking(this::askDisk, false)
                     .onSuccess(found -> {
                         space = found;
                         diskLog.update(found);
                     })
                     .onComplete(ended -> isAskingDisk.set(false));
         }
+    }
+
+    private DiskSpace askDisk() {
+        DiskSpace found = DiskSpace.of(directory);
+        // Counting starts a process, so it is done half as often.
+        if (++readings % 2 == 0) {
+            // XFS and ZFS make inodes from free space, so their counts mean nothing on a full disk.
+            inodes = found.usedPercent() < 99 ? Inodes.of(directory) : Sensors.Use.UNKNOWN;
+        }
+        return found;
     }
 
     @Override

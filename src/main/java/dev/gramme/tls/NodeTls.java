@@ -1,11 +1,14 @@
 package dev.gramme.tls;
 
+import java.io.IOException;
+import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 /**
@@ -49,6 +52,13 @@ public final class NodeTls {
 
     public Credentials credentials() {
         return credentials;
+    }
+
+    /** Returns an unconnected, blocking socket. */
+    public Socket socket() throws IOException {
+        SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
+        socket.setEnabledProtocols(PROTOCOLS);
+        return socket;
     }
 
     /** Returns an engine for a new connection. */

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes a <i>batch</i>, the messages that one node sends to another at once. A batch is the body of one
@@ -40,6 +41,9 @@ final class BatchFormat {
     static final int OVERHEAD_BYTES = 192;
     /** An upper limit for the size of the length before a message. */
     static final int OVERHEAD_BYTES_PER_MESSAGE = 5;
+
+    /** Begins the reason for refusing a batch that was meant for another node. */
+    static final String MISADDRESSED = "a batch for ";
 
     private static final int MAX_SCRATCH_BYTES = 1 << 20;
 
@@ -128,8 +132,7 @@ final class BatchFormat {
                     "a batch of format " + (bytes[0] & 0xFF) + "; this version supports formats 1 to 3");
         }
         if (!messageSeal.isValid(bytes, length) && otherSeals.stream().noneMatch(seal -> seal.isValid(bytes, length))) {
-            throw new MalformedException(
-                    "a batch sealed with another key: do both nodes have the same cluster key file?");
+            throw new WrongKeyException(claimedSender(new ByteReader(bytes, 1, length - 1)));
         }
         return decode(new ByteReader(bytes, 1, length - 1));
     }
@@ -173,7 +176,7 @@ final class BatchFormat {
             return true;
         }
         if (!to.equals(self.name())) {
-            throw new MalformedException("a batch for " + to + ", but this is " + self
+            throw new MalformedException(MISADDRESSED + to + ", but this is " + self
                     + ": is an address in the sender's list of members wrong?");
         }
         return false;
@@ -185,6 +188,14 @@ final class BatchFormat {
             return new NodeId(name);
         } catch (IllegalArgumentException e) {
             throw in.malformed("the sender is " + e.getMessage());
+        }
+    }
+
+    private static @Nullable NodeId claimedSender(ByteReader in) {
+        try {
+            return sender(in);
+        } catch (MalformedException garbage) {
+            return null;
         }
     }
 }

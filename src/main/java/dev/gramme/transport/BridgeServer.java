@@ -53,6 +53,7 @@ final class BridgeServer {
     private final @Nullable TlsConnections tls;
     private final BatchFormat format;
     private final Consumer<Batch> receiver;
+    private final Consumer<NodeId> onWrongKey;
     private final InboundLimits limits;
     private final Map<NetSocket, InboundConnection> connections = new IdentityHashMap<>();
     private final TcpEventBusBridge bridge;
@@ -64,7 +65,12 @@ final class BridgeServer {
      *
      * @param tls null for plain TCP
      */
-    BridgeServer(TransportLoop loop, @Nullable TlsConnections tls, InboundLimits limits, Consumer<Batch> receiver) {
+    BridgeServer(
+            TransportLoop loop,
+            @Nullable TlsConnections tls,
+            InboundLimits limits,
+            Consumer<Batch> receiver,
+            Consumer<NodeId> onWrongKey) {
         this.loop = loop;
         this.localAddress = BridgeFrames.ADDRESS + (loop.number() == 0 ? "" : "." + loop.number());
         this.counts = loop.counts();
@@ -72,6 +78,7 @@ final class BridgeServer {
         this.tls = tls;
         this.limits = limits;
         this.receiver = receiver;
+        this.onWrongKey = onWrongKey;
         this.format = loop.format();
         BridgeOptions permitted = new BridgeOptions()
                 .addInboundPermitted(new PermittedOptions().setAddress(localAddress))
@@ -219,6 +226,9 @@ final class BridgeServer {
                                 + batch.skipped().getFirst().why());
             }
             return null;
+        } catch (WrongKeyException e) {
+            e.claimedSender().ifPresent(onWrongKey);
+            return e.getMessage();
         } catch (MalformedException e) {
             return e.getMessage();
         }

@@ -19,15 +19,21 @@ final class BridgeServers {
     private final EventBus eventBus;
     private final @Nullable TlsConnections tls;
     private final Consumer<Batch> receiver;
+    private final Consumer<NodeId> onWrongKey;
     private final InboundLimits limits;
     private final List<BridgeServer> servers = new CopyOnWriteArrayList<>();
 
     /** @param tls null for plain TCP */
-    BridgeServers(List<TransportLoop> loops, @Nullable TlsConnections tls, Consumer<Batch> receiver) {
+    BridgeServers(
+            List<TransportLoop> loops,
+            @Nullable TlsConnections tls,
+            Consumer<Batch> receiver,
+            Consumer<NodeId> onWrongKey) {
         this.loops = loops;
         this.eventBus = loops.getFirst().vertx().eventBus();
         this.tls = tls;
         this.receiver = receiver;
+        this.onWrongKey = onWrongKey;
         this.limits = new InboundLimits(
                 loops.getFirst().settings().bounds(), loops.getFirst().counts());
     }
@@ -48,7 +54,7 @@ final class BridgeServers {
     }
 
     private Future<Integer> listenOn(TransportLoop loop) {
-        BridgeServer server = new BridgeServer(loop, tls, limits, receiver);
+        BridgeServer server = new BridgeServer(loop, tls, limits, receiver, onWrongKey);
         servers.add(server);
         return server.listen();
     }

@@ -29,6 +29,30 @@ final class ConnectionFailure {
         return String.valueOf(failure.getMessage());
     }
 
+    /** Returns the cause and the remedy if the two sides disagree about TLS; empty after any other failure. */
+    static String refusal(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateException
+                    || cause instanceof NotSslRecordException
+                    || (cause instanceof SSLException
+                            && String.valueOf(cause.getMessage()).contains(ALERT))) {
+                return describe(failure)
+                        + ". Both nodes need --tls with valid certificates of the same CA, and correct clocks";
+            }
+        }
+        return "";
+    }
+
+    /** The same for the error with which a bridge has cut the connection. Another node at the address is no refusal. */
+    static String refusal(String error) {
+        if (error.startsWith(BatchFormat.MISADDRESSED)) {
+            return "";
+        }
+        return error.equals(WrongKeyException.MESSAGE)
+                ? PeerStatus.WRONG_KEY
+                : "it answers that it got \"" + error + "\"";
+    }
+
     private static String alert(String name) {
         return name.contains("certificate") || name.equals("unknown_ca")
                 ? "it does not accept this node's certificate (" + name + "). Its log has the reason"

@@ -99,6 +99,8 @@ final class Link {
     private volatile @Nullable Ping oldestPing;
 
     private boolean refused;
+    private String refusal = "";
+    private boolean isSilent;
     private boolean open;
     private boolean ended;
 
@@ -113,7 +115,7 @@ final class Link {
         parser.handler(this::record);
         socket.handler(parser)
                 .drainHandler(drained -> owner.writable())
-                .exceptionHandler(failure -> end("the connection failed: " + ConnectionFailure.describe(failure)))
+                .exceptionHandler(this::failed)
                 .closeHandler(closed -> end("the peer closed the connection"));
         timer = loop.vertx().setPeriodic(Math.min(bounds.pingMillis(), bounds.connectTimeoutMillis()), this::tick);
         ping();
@@ -126,6 +128,16 @@ final class Link {
     /** Whether the peer ended the connection because of what this node sent. */
     boolean isRefused() {
         return refused;
+    }
+
+    /** See {@link PeerStatus#refusal}. A reset may have swallowed the reason, so then the earlier one stands. */
+    String refusal(String earlier) {
+        return refusal.isEmpty() && !refused && !isSilent ? earlier : refusal;
+    }
+
+    private void failed(Throwable failure) {
+        refusal = ConnectionFailure.refusal(failure);
+        end("the connection failed: " + ConnectionFailure.describe(failure));
     }
 
     boolean isWritable() {
@@ -180,6 +192,7 @@ final class Link {
         boolean isPeerPatient = answeredBytes > 0 && owner.peerFormat() >= Formats.STRIPES;
         // Without an unanswered ping, this process may have paused itself.
         if (silentMillis >= patienceMillis && !unansweredPings.isEmpty()) {
+            isSilent = true;
             end("its bridge has not answered for " + patienceMillis + " ms");
         } else if (schedule.tick(owner.quietTicks(), isPeerPatient)) {
             ping();
@@ -257,7 +270,9 @@ final class Link {
                 owner.messagesSkipped(shortened(frame.getString("message", "")));
             } else if (type.equals(BridgeFrames.ERROR)) {
                 refused = true;
-                end("it refuses messages of this node: " + shortened(frame.getString("message", "")));
+                String error = shortened(frame.getString("message", ""));
+                refusal = ConnectionFailure.refusal(error);
+                end("it refuses messages of this node: " + error);
             } else {
                 end("it answered with a frame of unknown type '" + shortened(type) + "'");
             }

@@ -7,6 +7,7 @@ import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.dataplane.RequestIds;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +22,17 @@ import org.jspecify.annotations.Nullable;
  * Any thread.
  */
 final class Peer {
+    /** Longer than a refused peer waits between two attempts. */
+    private static final long WRONG_KEY_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final NodeId id;
     private final HostAndPort address;
     private final Peers peers;
     private final long maxQueuedBytes;
     private final Stripe main;
     private final LongAdder receivedBatches = new LongAdder();
+    private final LongAdder sentBytes = new LongAdder();
+    private volatile long wrongKeyUntilNanos = System.nanoTime();
     private volatile List<Stripe> extra = List.of();
 
     Peer(NodeId id, HostAndPort address, Peers peers) {
@@ -125,7 +131,17 @@ final class Peer {
         main.messageReceived();
     }
 
+    void frameSent(int bytes) {
+        sentBytes.add(bytes);
+    }
+
+    /** A peer that has switched to a new key too early still accepts this node, so only its own batches show that. */
+    void wrongKeySeen() {
+        wrongKeyUntilNanos = System.nanoTime() + WRONG_KEY_NANOS;
+    }
+
     PeerStatus status() {
-        return main.status(queuedBytes(), receivedBatches.sum());
+        return main.status(
+                queuedBytes(), sentBytes.sum(), receivedBatches.sum(), System.nanoTime() - wrongKeyUntilNanos < 0);
     }
 }

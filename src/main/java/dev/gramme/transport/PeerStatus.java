@@ -10,6 +10,10 @@ package dev.gramme.transport;
  * @param roundTripNanos of the last ping, or the age of an unanswered one if that is longer; 0 if unknown
  * @param connections how many connections to the peer have been opened
  * @param receivedBatches how many batches have arrived from the peer, over its own connections
+ * @param sentBytes the size of all frames that were handed to the sockets
+ * @param refusal why the peer and this node don't accept each other's key or certificate; empty if they do, or if the
+ *     peer no longer answers
+ * @param sendsWrongKey whether a batch in the peer's name has just arrived with another cluster key
  */
 public record PeerStatus(
         HostAndPort address,
@@ -18,4 +22,10 @@ public record PeerStatus(
         String lastError,
         long roundTripNanos,
         long connections,
-        long receivedBatches) {}
+        long receivedBatches,
+        long sentBytes,
+        String refusal,
+        boolean sendsWrongKey) {
+    public static final String WRONG_KEY =
+            "the cluster keys differ. Give both nodes the same --cluster-key-file, or without one, the same --cluster";
+}

@@ -83,7 +83,7 @@ public final class PeerTransport implements AutoCloseable {
         this.loops = createLoops(contextsOf(vertx));
         this.peers = new Peers(settings.self(), loops);
         this.unidentifiedPeers = new UnidentifiedPeers(loops.getFirst());
-        this.servers = new BridgeServers(loops, tls, this::received);
+        this.servers = new BridgeServers(loops, tls, this::received, peers::wrongKeySeen);
     }
 
     private static List<Context> contextsOf(VertxInternal vertx) {

@@ -107,4 +107,10 @@ final class Peers {
         current.forEach((id, peer) -> each.put(id, peer.status()));
         return each;
     }
+
+    void wrongKeySeen(NodeId claimedSender) {
+        if (get(claimedSender) instanceof Peer peer) {
+            peer.wrongKeySeen();
+        }
+    }
 }

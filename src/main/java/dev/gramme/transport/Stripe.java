@@ -8,7 +8,9 @@ import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;
 import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +70,7 @@ final class Stripe implements Link.Owner, Dialer.Target {
     private volatile boolean holdsReplies;
 
     private volatile String lastError = "";
+    private volatile String refusal = "";
     private final AtomicLong connections = new AtomicLong();
 
     private volatile @Nullable Link link;
@@ -240,6 +243,7 @@ final class Stripe implements Link.Owner, Dialer.Target {
 
     @Override
     public void accepted() {
+        refusal = "";
         if (refused) {
             refused = false;
             outageLogged = false;
@@ -262,6 +266,7 @@ final class Stripe implements Link.Owner, Dialer.Target {
         open = false;
         link = null;
         refused |= former.isRefused();
+        refusal = former.refusal(refusal);
         if (isMain) {
             peer.stopExtraStripes();
         }
@@ -283,11 +288,20 @@ final class Stripe implements Link.Owner, Dialer.Target {
     }
 
     /** Returns the state of this connection, with the given totals of all stripes. Any thread. */
-    PeerStatus status(long allQueuedBytes, long receivedBatches) {
+    PeerStatus status(long allQueuedBytes, long sentBytes, long receivedBatches, boolean sendsWrongKey) {
         Link current = link;
         long roundTripNanos = current == null ? 0 : current.roundTripNanos();
         return new PeerStatus(
-                address, open, allQueuedBytes, lastError, roundTripNanos, connections.get(), receivedBatches);
+                address,
+                open,
+                allQueuedBytes,
+                lastError,
+                roundTripNanos,
+                connections.get(),
+                receivedBatches,
+                sentBytes,
+                refusal,
+                sendsWrongKey);
     }
 
     @Override
@@ -301,6 +315,8 @@ final class Stripe implements Link.Owner, Dialer.Target {
 
     @Override
     public void connectFailed(Throwable why) {
+        // A handshake that is cut may have lost its alert.
+        refusal = why instanceof ClosedChannelException ? refusal : ConnectionFailure.refusal(why);
         failed("can't connect: " + ConnectionFailure.describe(why));
     }
 
@@ -351,8 +367,10 @@ final class Stripe implements Link.Owner, Dialer.Target {
 
     private void write(Link link, List<Bytes> batch) {
         if (!batch.isEmpty()) {
-            link.write(
-                    BridgeFrames.send(loop.format().write(id.name(), batch, BatchFormat.largeBatchSeal(peerFormat))));
+            Buffer frame =
+                    BridgeFrames.send(loop.format().write(id.name(), batch, BatchFormat.largeBatchSeal(peerFormat)));
+            peer.frameSent(frame.length());
+            link.write(frame);
             loop.counts().sentFrames.increment();
             loop.counts().sentMessages.add(batch.size());
             batch.forEach(message -> loop.counts().sentBytes.add(message.size()));

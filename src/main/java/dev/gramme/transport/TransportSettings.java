@@ -2,7 +2,10 @@ package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.tls.NodeTls;
+import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +40,15 @@ public record TransportSettings(
 
     public TransportSettings withTls(Supplier<NodeTls> certificates, boolean alsoPlain) {
         return new TransportSettings(self, listen, clusterKeys, bounds, certificates, alsoPlain);
+    }
+
+    /** Returns what a process without a transport writes to a bridge to deliver a message and get an answer. */
+    public byte[] framesFor(Message.Control message) {
+        byte[] batch = format().write(BatchFormat.ANY_NODE, List.of(MessageCodec.encode(message)), MessageSeal.HMAC);
+        return Buffer.buffer()
+                .appendBuffer(BridgeFrames.send(batch))
+                .appendBuffer(BridgeFrames.ping())
+                .getBytes();
     }
 
     BatchFormat format() {

@@ -69,7 +69,7 @@ final class UnidentifiedPeer implements Link.Owner {
     }
 
     PeerStatus status() {
-        return new PeerStatus(address, open, queue.bytes(), lastError, 0, 0, 0);
+        return new PeerStatus(address, open, queue.bytes(), lastError, 0, 0, 0, 0, "", /* sendsWrongKey= */ false);
     }
 
     /** Closes the connection. Queued messages are lost. */

@@ -184,6 +184,7 @@ class TlsTransportTest {
         first.reaches(third);
         first.transport.send(third.id, SOME);
         awaitError(first, third, "another key");
+        Node.soon().until(() -> third.to(first.id).sendsWrongKey());
     }
 
     private static TransportSettings keyed(String name, Bytes... keys) {
@@ -223,5 +224,6 @@ class TlsTransportTest {
 
     private static void awaitError(Node from, Node to, String reason) {
         Node.soon().until(() -> from.to(to.id).lastError().contains(reason));
+        Node.soon().until(() -> !from.to(to.id).refusal().isEmpty());
     }
 }

@@ -11,6 +11,7 @@ import dev.gramme.model.text.Units;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * Formats the output of {@code gramme status}: the ring, pending changes and problems, and tables of the sites and the
@@ -121,7 +122,11 @@ final class StatusText {
 
     private static String state(Member member) {
         return member.liveness()
-                + (member.standing().equals("leaving-for-restart") ? ", restarting" : "")
+                + (member.standing().equals("leaving-for-restart")
+                                && Objects.requireNonNullElse(member.problem(), "")
+                                        .isEmpty()
+                        ? ", restarting"
+                        : "")
                 + (member.writable() ? "" : ", read-only")
                 + (member.inRing() ? "" : ", not in the ring");
     }

@@ -13,6 +13,7 @@ import dev.gramme.runtime.settings.QuarkusProperties;
 import dev.gramme.runtime.settings.Setting;
 import dev.gramme.runtime.settings.SettingType;
 import dev.gramme.runtime.settings.Settings;
+import dev.gramme.runtime.vitals.FailedStart;
 import dev.gramme.tls.BadCertificateException;
 import io.quarkus.runtime.Quarkus;
 import java.net.BindException;
@@ -268,6 +269,9 @@ public final class ServerCommand implements Callable<Integer> {
                 Server.class,
                 (code, failure) -> {
                     if (failure != null) {
+                        if (!isDevelopment) {
+                            FailedStart.announce(new NodeConfig(this::given), reason(failure));
+                        }
                         messages().error("the node could not start: " + reason(failure));
                     }
                     status.set(failure == null ? code : Server.REFUSED);

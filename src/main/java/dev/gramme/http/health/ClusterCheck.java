@@ -100,6 +100,7 @@ public final class ClusterCheck implements HealthCheck {
         return QuorumAvailability.names(ringAdmin.cluster().members().stream()
                 .filter(member -> member.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART)
                 .map(MemberState::id)
+                .filter(id -> node.whyAway(id).isEmpty())
                 .filter(id -> quorums.down().contains(id) || (draining && id.equals(node.id())))
                 .toList());
     }

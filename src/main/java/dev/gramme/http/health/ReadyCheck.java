@@ -37,7 +37,7 @@ import org.eclipse.microprofile.health.Readiness;
  * <p>With {@code --follow}, it also waits for as long as the size leaves out members that its majorities need.
  *
  * <p>From then on the other nodes no longer matter. Their death must not take the nodes that still serve out of the
- * load balancer. Only a node that reaches them while they can't reach it turns unready.
+ * load balancer. Only a node that they refuse, or can't reach although it reaches them, turns unready.
  */
 @Readiness
 @ApplicationScoped
@@ -94,8 +94,8 @@ public class ReadyCheck implements HealthCheck {
         rebuild.obstacle().ifPresent(obstacle -> answer.withData("waitingFor", obstacle));
         Optional<Objection> missingPods = serving ? Optional.empty() : node.readyObstacle();
         missingPods.ifPresent(obstacle -> answer.withData("waitingFor", obstacle.reason()));
-        Optional<String> inboundBlock = node.inboundBlock();
-        inboundBlock.ifPresent(problem -> answer.withData("waitingFor", problem));
+        Optional<String> isolation = node.isolation();
+        isolation.ifPresent(problem -> answer.withData("waitingFor", problem));
         return answer.withData("r", defaults.r())
                 .withData("w", defaults.w())
                 .withData("inRing", inRing)
@@ -109,7 +109,7 @@ public class ReadyCheck implements HealthCheck {
                         && state.live()
                         && !state.draining()
                         && missingPods.isEmpty()
-                        && inboundBlock.isEmpty()
+                        && isolation.isEmpty()
                         && isServing(reachesQuorums, view, quorums)
                         && rebuild.isDone())
                 .build();

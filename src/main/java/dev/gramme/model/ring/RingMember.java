@@ -20,4 +20,9 @@ public record RingMember(NodeId id, String zone, int weight) {
             throw new IllegalArgumentException("weight of " + id + " must be 1 to " + MAX_WEIGHT + ", not " + weight);
         }
     }
+
+    /** Whether this is the zone of a node without {@code --zone}, or of a pod whose host has no label. */
+    public static boolean isNoZone(String zone) {
+        return zone.equals("default") || zone.equals(UNLABELLED_ZONE);
+    }
 }

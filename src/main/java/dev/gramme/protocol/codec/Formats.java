@@ -210,5 +210,8 @@ public final class Formats {
     /** No new message: such members keep the history of the last hour. */
     public static final int LAST_HOUR = 17;
 
+    /** The error on which a node stops. */
+    public static final int LAST_WORDS = 17;
+
     private Formats() {}
 }

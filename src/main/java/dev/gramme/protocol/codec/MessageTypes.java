@@ -217,6 +217,8 @@ final class MessageTypes {
                 .codec(PurgeCodec::writeTestimony, PurgeCodec::readTestimony),
 
         // Reports
+        row(106, Message.LastWords.class, Formats.LAST_WORDS, MEMBERS)
+                .codec(ReportCodec::writeLastWords, ReportCodec::readLastWords),
         row(37, Message.LoadRequest.class, Formats.LOADS, BY_SIZE)
                 .codec(ReportCodec::writeLoadRequest, ReportCodec::readLoadRequest),
         row(38, Message.LoadReport.class, Formats.LOADS, BY_SIZE)

@@ -40,4 +40,12 @@ final class ReportCodec {
     static Message.Report readReport(ByteReader in) {
         return new Message.Report(FieldCodec.readId(in), in.bytes("a report"));
     }
+
+    static void writeLastWords(ByteWriter out, Message.LastWords m) {
+        out.text(m.error());
+    }
+
+    static Message.LastWords readLastWords(ByteReader in) {
+        return new Message.LastWords(in.text("an error"));
+    }
 }

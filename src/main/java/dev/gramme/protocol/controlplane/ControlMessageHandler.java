@@ -209,7 +209,7 @@ final class ControlMessageHandler implements MembershipEffects {
             if (bootId == settings.bootId()) {
                 discovery.contactReachedSelf();
             } else {
-                refuse(from, bootId, Swim.ALREADY_RUNNING);
+                refuseDuplicate(from, bootId, recordOf(from, sync.gossip()));
             }
             return;
         }
@@ -314,9 +314,7 @@ final class ControlMessageHandler implements MembershipEffects {
     private void refused(NodeId from, Message.Refusal refusal) {
         if (refusal.bootId() != settings.bootId()) {
             memberWarnings.warnAboutMember(
-                    settings.self(),
-                    from + " refuses another process with this node's id: " + refusal.reason(),
-                    now.nanos());
+                    settings.self(), from + MemberWarnings.REFUSING_DUPLICATE + refusal.reason(), now.nanos());
             return;
         }
         // Another cluster may use the address of a former member by now. It can't stop a node that has a ring.
@@ -329,7 +327,7 @@ final class ControlMessageHandler implements MembershipEffects {
             duplicateSeenNanos = now.nanos();
         }
         clusterJoin.refused(from, refusal.reason());
-        warn(from, "it refuses this node: " + refusal.reason());
+        warn(from, MemberWarnings.REFUSING + refusal.reason());
     }
 
     private void warn(NodeId id, String text) {
@@ -377,8 +375,13 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     @Override
-    public void refuse(NodeId id, long bootId, String reason) {
-        warn(id, "refused: " + reason);
+    public void refuseDuplicate(NodeId id, long bootId, @Nullable MemberDescriptor rival) {
+        memberWarnings.warnAboutDuplicate(id, rival == null ? "an unknown address" : rival.bridge(), now.nanos());
+        send(id, new Message.Refusal(settings.self(), bootId, /* fatal= */ true, Swim.ALREADY_RUNNING));
+    }
+
+    private void refuse(NodeId id, long bootId, String reason) {
+        warn(id, MemberWarnings.REFUSED + reason);
         send(id, new Message.Refusal(settings.self(), bootId, /* fatal= */ true, reason));
     }
 }

@@ -109,7 +109,7 @@ final class DuplicateIdResolver {
         }
         disputes.remove(from);
         if (bootId != dispute.rival) {
-            out.refuse(from, dispute.rival, Swim.ALREADY_RUNNING);
+            out.refuseDuplicate(from, dispute.rival, dispute.record);
         } else if (dispute.record != null) {
             acceptRival(dispute.record);
         } else {

@@ -18,6 +18,18 @@ public final class MemberWarnings {
     /** Warnings about more unknown nodes are dropped, because a broken or hostile node can invent ids. */
     private static final int MAX_UNKNOWN_SENDERS = 16;
 
+    /** Begins the warning about a node that this one refuses. */
+    public static final String REFUSED = "refused: ";
+
+    /** Begins the warning about a node that refuses this one. */
+    public static final String REFUSING = "it refuses this node: ";
+
+    /** Part of the warning that this node gets when a member refuses its duplicate. */
+    public static final String REFUSING_DUPLICATE = " refuses another process with this node's id: ";
+
+    /** Begins the warning about a duplicate. */
+    public static final String DUPLICATE = "a second node at ";
+
     private record Warning(String text, long nanos) {}
 
     private final SortedMap<NodeId, Warning> members = new TreeMap<>();
@@ -32,6 +44,15 @@ public final class MemberWarnings {
         if (unknownSenders.containsKey(unknownSender) || unknownSenders.size() < MAX_UNKNOWN_SENDERS) {
             unknownSenders.put(unknownSender, new Warning(text, nowNanos));
         }
+    }
+
+    /** The member whose id is taken is not at fault, so this warning is not shown with it. */
+    public void warnAboutDuplicate(NodeId id, String address, long nowNanos) {
+        warnAboutUnknownSender(
+                id,
+                DUPLICATE + address + " is refused, because " + id
+                        + " is already running. Stop the second node, or give it its own --node-id",
+                nowNanos);
     }
 
     /** Returns the warning about {@code member}; empty if there is none. */

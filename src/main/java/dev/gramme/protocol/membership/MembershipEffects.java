@@ -1,7 +1,9 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The interface through which failure detection ({@link Swim}) and the search for other members ({@link Discovery})
@@ -26,6 +28,7 @@ public interface MembershipEffects {
      * Refuses a process that uses the id of another one.
      *
      * @param bootId the random number that the refused process chose at its start, which tells the two apart
+     * @param rival its descriptor; null if that has not arrived
      */
-    void refuse(NodeId id, long bootId, String reason);
+    void refuseDuplicate(NodeId id, long bootId, @Nullable MemberDescriptor rival);
 }

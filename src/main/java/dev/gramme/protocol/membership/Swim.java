@@ -373,6 +373,7 @@ public final class Swim {
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
+            case Message.LastWords ignored -> {}
         }
     }
 
@@ -393,6 +394,7 @@ public final class Swim {
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
+            case Message.LastWords ignored -> {}
         }
     }
 

@@ -110,6 +110,9 @@ public sealed interface Message
      */
     record PodPoll(long round, boolean isAnswer, PodStatus sender) implements Control {}
 
+    /** The error that stops the sender, or keeps it from starting. It is only shown to operators. */
+    record LastWords(String error) implements Control {}
+
     /**
      * Two members tell each other how far their disks have come.
      *

@@ -36,8 +36,13 @@ public interface LocalNode {
         return Optional.empty();
     }
 
-    /** The cause and the remedy, if the other members can't connect to this node. */
-    default Optional<String> inboundBlock() {
+    /** The cause and the remedy, if the other members refuse this node or can't connect to it. */
+    default Optional<String> isolation() {
+        return Optional.empty();
+    }
+
+    /** The error or the refusal that keeps another member away. */
+    default Optional<String> whyAway(NodeId member) {
         return Optional.empty();
     }
 

@@ -7,6 +7,7 @@ import dev.gramme.runtime.vitals.Vitals.PeerView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -23,12 +24,23 @@ final class DegradedMembers {
     private static final int MIN_RESTARTS = 3;
     private static final double MIN_AVOIDED_SHARE = 0.8;
     private static final double MIN_AWAITED_SHARE = 0.6;
+    private static final double MAX_THROTTLED_SHARE = 0.25;
     private static final String COMPARE = "Compare its CPU, disk and network with those of the other members.";
 
     /** @param what a clause about the member */
     private record Symptom(String what, String advice) {
-        static Symptom of(Delay delay) {
-            return new Symptom(delay.what() + " " + Findings.percent(delay.share()) + " of the time", delay.advice());
+        static Symptom of(Delay delay, Vitals own) {
+            return new Symptom(
+                    delay.what() + " " + Findings.percent(delay.share()) + " of the time",
+                    delay.what().equals(Delay.PAUSED) ? causeOfPauses(own).orElse(delay.advice()) : delay.advice());
+        }
+
+        private static Optional<String> causeOfPauses(Vitals own) {
+            double throttled = ResourceRules.machine(own).throttledShare();
+            return throttled > MAX_THROTTLED_SHARE
+                    ? Optional.of("Its CPU limit throttled it in " + Findings.percent(throttled)
+                            + " of the scheduler's periods. Raise that limit.")
+                    : ResourceRules.strainedHeap(own).map(heap -> "Raise `--memory`.");
         }
     }
 
@@ -84,10 +96,11 @@ final class DegradedMembers {
                     "slow requests waited for it " + Findings.percent(waits.shareOf(node)) + " of their time",
                     COMPARE));
         }
-        Stream.ofNullable(vitals.get(node))
-                .flatMap(own -> own.delays().stream())
-                .filter(delay -> delay.share() > delay.harmlessShare())
-                .forEach(delay -> symptoms.add(Symptom.of(delay)));
+        if (vitals.get(node) instanceof Vitals own) {
+            own.delays().stream()
+                    .filter(delay -> delay.share() > delay.harmlessShare())
+                    .forEach(delay -> symptoms.add(Symptom.of(delay, own)));
+        }
         return symptoms;
     }
 
@@ -99,7 +112,7 @@ final class DegradedMembers {
         }
         for (Delay delay : own.delays()) {
             if (Outliers.standsOut(delay.share(), delay.harmlessShare(), usualShare(delay.what(), node))) {
-                symptoms.add(Symptom.of(delay));
+                symptoms.add(Symptom.of(delay, own));
             }
         }
         for (Latency latency : own.latencies()) {
@@ -150,7 +163,8 @@ final class DegradedMembers {
         if (bad != null) {
             symptoms.add(new Symptom(
                     "its links with " + bad.size() + " nodes are slow or broken",
-                    bad.getFirst().describe() + " Check its network, and whether its process gets enough CPU."));
+                    bad.getFirst().describe() + links.saturation(List.of(node))
+                            + " Check its network, and whether its process gets enough CPU."));
         }
         String asked = evidence.status().seenBy();
         if (evidence.isOnlyOneSilent(node) && links.isFlawless(asked, node)) {

@@ -1,10 +1,13 @@
 package dev.gramme.runtime.doctor;
 
 import dev.gramme.api.cluster.Member;
+import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.model.text.Units;
 import dev.gramme.runtime.metrics.DiskSpace;
+import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The checks of {@code gramme doctor} for disks: full, nearly full, slow, behind with compactions (which slows down
@@ -13,6 +16,9 @@ import java.util.Optional;
 final class DiskRules {
     private static final double MAX_THROTTLE = 0.25;
     private static final String MAKE_ROOM = "Enlarge the disk, add a node, or lower this node's weight.";
+
+    /** More than the reserve of a small disk. */
+    private static final long AMPLE_BYTES = 512L << 20;
 
     private DiskRules() {}
 
@@ -28,9 +34,30 @@ final class DiskRules {
             findings.add(
                     node,
                     node + " can't write to its disk",
-                    "The disk is probably full. The node still serves reads, and other nodes take its writes. "
-                            + MAKE_ROOM + " Deleting keys frees space too.");
+                    "The node still serves reads, and other nodes take its writes. " + whyReadOnly(node, evidence));
         }
+    }
+
+    private static String whyReadOnly(String node, Evidence evidence) {
+        Optional<Vitals.Resource> lacking = Optional.ofNullable(
+                        evidence.vitals().get(node))
+                .stream()
+                .flatMap(vitals -> Stream.of(Vitals.Resource.INODES, Vitals.Resource.DESCRIPTORS)
+                        .map(vitals::resource))
+                .flatMap(Optional::stream)
+                .filter(ResourceRules::isScarce)
+                .findFirst();
+        NodeLoads.Report load = evidence.reportedLoads().get(node);
+        DiskSpace space = load == null ? new DiskSpace(0, 0) : new DiskSpace(load.freeBytes(), load.diskBytes());
+        if (lacking.isPresent() && !space.isFilling()) {
+            return "It has run out of " + lacking.get().name() + ". "
+                    + lacking.get().advice();
+        }
+        if (space.freeBytes() > AMPLE_BYTES && space.usedPercent() < 50) {
+            return Units.bytes(space.freeBytes())
+                    + " are free, so check the quota, inodes and permissions of its data directory.";
+        }
+        return "The disk is probably full. " + MAKE_ROOM + " Deleting keys frees space too.";
     }
 
     static void filling(Evidence evidence, Findings findings) {

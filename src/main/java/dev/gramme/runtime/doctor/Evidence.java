@@ -6,6 +6,7 @@ import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.api.cluster.Top;
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -72,5 +73,21 @@ public record Evidence(
                 .toList();
         return silent.equals(List.of(node))
                 && running.stream().map(Member::program).distinct().count() == 1;
+    }
+
+    List<Whereabouts> absentMembers() {
+        return ringMembers()
+                .map(member -> Whereabouts.of(member, this))
+                .filter(member -> member.state() != Whereabouts.State.PRESENT)
+                .toList();
+    }
+
+    /** Why the asked node has no connection to this one; empty if it has one, or if that is unknown. */
+    String linkError(String node) {
+        return Optional.ofNullable(facts.get(status.seenBy()))
+                .map(NodeFacts::vitals)
+                .map(vitals -> vitals.peers().get(node))
+                .map(Vitals.PeerView::error)
+                .orElse("");
     }
 }

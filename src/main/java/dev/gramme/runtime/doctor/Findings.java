@@ -54,6 +54,12 @@ final class Findings {
         return !causes(cause -> !cause.rule().equals(Rule.DISK_DAMAGE.id())).isEmpty();
     }
 
+    boolean has(Rule earlier, String node) {
+        return all.stream()
+                .anyMatch(finding ->
+                        finding.rule().equals(earlier.id()) && finding.nodes().contains(node));
+    }
+
     static String percent(double share) {
         return Math.round(100 * share) + "%";
     }
@@ -62,5 +68,12 @@ final class Findings {
     static String names(Collection<String> nodes) {
         String first = nodes.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
         return nodes.size() <= MAX_NAMES ? first : first + " and " + (nodes.size() - MAX_NAMES) + " more";
+    }
+
+    /** Capitalises only a plain word, because the text may begin with a name such as n1. */
+    static String sentence(String text) {
+        String capitalised =
+                text.matches("(?s)[a-z]+ .*") ? Character.toUpperCase(text.charAt(0)) + text.substring(1) : text;
+        return capitalised.endsWith(".") ? capitalised : capitalised + ".";
     }
 }

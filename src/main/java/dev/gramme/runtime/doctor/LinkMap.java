@@ -7,8 +7,10 @@ import dev.gramme.runtime.vitals.Vitals.PeerView;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -19,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The links between all nodes. A member that has bad links with most others is blamed for them, and the remaining
- * bad links are findings of their own. Links with members that are down or restarting are not judged.
+ * bad links are findings of their own. Links with members that are down, refused or restarting are not judged.
  */
 final class LinkMap {
     /** Longer than a node waits between two attempts to connect, and than it takes to declare a member down. */
@@ -58,8 +60,7 @@ final class LinkMap {
     LinkMap(Evidence evidence) {
         vitals = evidence.vitals();
         evidence.status().members().stream()
-                .filter(member ->
-                        !member.liveness().equals("down") && !member.standing().equals("leaving-for-restart"))
+                .filter(member -> Whereabouts.of(member, evidence).hasLinks())
                 .forEach(member -> running.add(member.id()));
         vitals.forEach((from, own) -> own.peers().forEach((to, view) -> {
             if (running.contains(from) && running.contains(to)) {
@@ -94,6 +95,26 @@ final class LinkMap {
         return links.stream()
                 .filter(link -> link.from.equals(from) && link.to.equals(to))
                 .anyMatch(link -> link.view.troubledShare() == 0 && link.view.restarts() == 0);
+    }
+
+    boolean hasTrouble(String node) {
+        return links.stream()
+                .anyMatch(link -> link.view.troubledShare() > 0 && link.ends().contains(node));
+    }
+
+    /** A space and a sentence about the fastest saturated link that has all these ends; empty if there is none. */
+    String saturation(List<String> ends) {
+        return links.stream()
+                .filter(link ->
+                        link.view.saturatedBytesPerSecond() > 0 && link.ends().containsAll(ends))
+                .max(Comparator.comparingLong(link -> link.view.saturatedBytesPerSecond()))
+                .map(link -> String.format(
+                        Locale.ROOT,
+                        " Messages from %s to %s queue up at %.1f Mbit/s, so the link may lack bandwidth.",
+                        link.from,
+                        link.to,
+                        link.view.saturatedBytesPerSecond() * 8 / 1e6))
+                .orElse("");
     }
 
     boolean hasBadLinks() {
@@ -146,14 +167,14 @@ final class LinkMap {
             findings.add(
                     nodes,
                     bad.size() + " links among " + Findings.names(nodes) + " are slow or broken",
-                    bad.getFirst().describe() + " The console shows all links." + remedy);
+                    bad.getFirst().describe() + map.saturation(List.of()) + " The console shows all links." + remedy);
             return;
         }
         for (Link link : bad) {
             String title = link.view.downSeconds() > 0
                     ? link.from + " can't reach " + link.to
                     : "The link from " + link.from + " to " + link.to + " is slow or unsteady";
-            findings.add(link.ends(), title, link.describe() + remedy);
+            findings.add(link.ends(), title, link.describe() + map.saturation(link.ends()) + remedy);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.gramme.runtime.doctor;
 
 import dev.gramme.api.cluster.Member;
+import dev.gramme.protocol.membership.MemberWarnings;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +33,7 @@ record ReportedProblems(String title) implements Rule.Check {
         byText.values().forEach(nodes::addAll);
         String texts = byText.keySet().stream()
                 .limit(MAX_TEXTS)
-                .map(ReportedProblems::sentence)
+                .map(Findings::sentence)
                 .collect(Collectors.joining(" "));
         String more = byText.size() > MAX_TEXTS
                 ? " Run `gramme status` at each node to see all " + byText.size() + " messages."
@@ -48,10 +49,14 @@ record ReportedProblems(String title) implements Rule.Check {
                 .collect(Collectors.toSet());
         nodesByText(evidence, rule -> !covered.contains(rule))
                 .forEach((text, nodes) ->
-                        findings.add(nodes, Findings.names(nodes) + " reported a problem", sentence(text)));
+                        findings.add(nodes, Findings.names(nodes) + " reported a problem", Findings.sentence(text)));
         for (Member member : evidence.status().members()) {
-            if (!member.problem().isEmpty()) {
-                findings.add(member.id(), "There is a problem with " + member.id(), sentence(member.problem()));
+            boolean hasOwnRule =
+                    Whereabouts.of(member, evidence).absence().reason().isPresent()
+                            || member.problem().contains(MemberWarnings.REFUSING_DUPLICATE);
+            if (!member.problem().isEmpty() && !hasOwnRule) {
+                findings.add(
+                        member.id(), "There is a problem with " + member.id(), Findings.sentence(member.problem()));
             }
         }
     }
@@ -67,12 +72,5 @@ record ReportedProblems(String title) implements Rule.Check {
             }
         });
         return byText;
-    }
-
-    /** Capitalises only a plain word, because the text may begin with a name such as n1. */
-    private static String sentence(String text) {
-        String capitalised =
-                text.matches("(?s)[a-z]+ .*") ? Character.toUpperCase(text.charAt(0)) + text.substring(1) : text;
-        return capitalised.endsWith(".") ? capitalised : capitalised + ".";
     }
 }

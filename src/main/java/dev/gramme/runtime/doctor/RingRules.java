@@ -4,6 +4,7 @@ import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.RingChange;
 import dev.gramme.api.cluster.RingHead;
+import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.text.Units;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +41,21 @@ final class RingRules {
         }
     }
 
-    /** The members that are down although the change in progress needs them. */
+    static void missingZones(Evidence evidence, Findings findings) {
+        List<String> without = evidence.ringMembers()
+                .filter(member -> RingMember.isNoZone(member.zone()))
+                .map(Member::id)
+                .toList();
+        if (!without.isEmpty() && without.size() < evidence.ringMembers().count()) {
+            findings.add(
+                    without,
+                    "No zone is set for " + Findings.names(without) + ", although other members have one",
+                    "That counts as a separate zone, so two copies of a key may share a real one. Set `--zone`, then run"
+                            + " `gramme cluster zone " + without.getFirst() + " ZONE` and commit it.");
+        }
+    }
+
+    /** The members that are away although the change in progress needs them. */
     private static List<String> blockers(Evidence evidence) {
         RingChange change = evidence.status().change();
         if (change == null) {
@@ -48,9 +63,9 @@ final class RingRules {
         }
         Set<String> needed =
                 change.members().stream().map(RingChange.Progress::id).collect(Collectors.toSet());
-        return evidence.ringMembers()
-                .filter(MemberRules::isDown)
-                .map(Member::id)
+        return evidence.absentMembers().stream()
+                .filter(away -> away.state() != Whereabouts.State.RESTARTING)
+                .map(Whereabouts::id)
                 .filter(needed::contains)
                 .toList();
     }
@@ -61,7 +76,9 @@ final class RingRules {
             findings.add(
                     blockers,
                     "The ring change can't finish without " + Findings.names(blockers),
-                    "Start each of these nodes, or run `gramme cluster remove --force` if one is permanently lost.");
+                    evidence.absentMembers().stream().allMatch(Whereabouts::isDown)
+                            ? "Start each of these nodes, or run `gramme cluster remove --force` if one is permanently lost."
+                            : "It continues when they are back. The findings above say why they are away.");
         }
     }
 

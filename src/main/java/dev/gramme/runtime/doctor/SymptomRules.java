@@ -14,11 +14,11 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * The checks of {@code gramme doctor} for symptoms that need no comparison between members: scarce resources, suffering
- * clients, and tasks without progress. They quote the causes that earlier rules have found, but don't depend on any.
+ * The checks of {@code gramme doctor} for symptoms that need no comparison between members: suffering clients,
+ * and tasks without progress. They quote the causes that earlier rules have found, but don't depend on any.
  */
 final class SymptomRules {
-    private static final double SCARCE_SHARE = 0.9;
+
     private static final int MIN_REQUESTS = 5;
     private static final double MAX_FAILED_SHARE = 0.01;
     private static final double MAX_SLOW_SHARE = 0.05;
@@ -26,19 +26,6 @@ final class SymptomRules {
     private record Affected(List<String> nodes, long requests, long ofAll) {}
 
     private SymptomRules() {}
-
-    static void resources(Evidence evidence, Findings findings) {
-        evidence.vitals().forEach((node, vitals) -> {
-            for (Vitals.Resource resource : vitals.resources()) {
-                if (resource.used() > SCARCE_SHARE * resource.limit()) {
-                    findings.add(
-                            node,
-                            node + " is running out of " + resource.name(),
-                            "It uses " + resource.used() + " of " + resource.limit() + ". " + resource.advice());
-                }
-            }
-        });
-    }
 
     static boolean doClientsSuffer(Evidence evidence) {
         return failing(evidence).isPresent() || slow(evidence).isPresent();

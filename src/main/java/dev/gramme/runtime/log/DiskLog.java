@@ -29,7 +29,8 @@ public final class DiskLog {
         if (isFullNow && !isFull) {
             LOG.warnf(
                     "the disk of %s is full: this node answers reads, but refuses writes until there is room."
-                            + " Delete keys, add a node or enlarge the disk; no restart is needed",
+                            + " Delete keys, add a node or enlarge the disk; no restart is needed."
+                            + " If bytes are free, check its inodes (df -i) and quota",
                     directory);
         } else if (isFull && !isFullNow) {
             LOG.warnf("the disk of %s has room again: this node accepts writes", directory);

@@ -8,6 +8,7 @@ import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
+import java.util.function.BiConsumer;
 
 /**
  * Hands each message from another node to the part of this node that handles it.
@@ -22,13 +23,16 @@ public final class MessageRouter {
     private final MemberReports reports;
     private final ChangesLoop changes;
     private final TransactionLoop transactions;
+    private final BiConsumer<NodeId, String> lastWords;
 
     public MessageRouter(
             DataLoops loops,
             ControlLoop control,
             MemberReports reports,
             ChangesLoop changes,
-            TransactionLoop transactions) {
+            TransactionLoop transactions,
+            BiConsumer<NodeId, String> lastWords) {
+        this.lastWords = lastWords;
         this.loops = loops;
         this.control = control;
         this.reports = reports;
@@ -37,7 +41,9 @@ public final class MessageRouter {
     }
 
     public void received(NodeId from, Message message) {
-        if (HeldMessages.passes(from, message, control.view())) {
+        if (message instanceof Message.LastWords words) {
+            lastWords.accept(from, words.error());
+        } else if (HeldMessages.passes(from, message, control.view())) {
             route(from, message);
         } else {
             control.hold(from, message, () -> route(from, message));

@@ -3,6 +3,7 @@ package dev.gramme.runtime.metrics;
 import dev.gramme.model.ring.NodeId;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.stream.Stream;
 
 /**
  * Registers the metrics of the process, which are the same on the JVM and in the native executable. Micrometer's own
@@ -27,12 +28,19 @@ public final class ProcessMetrics {
                 "gramme.heap.used.bytes",
                 "Size of the objects in the heap, including garbage",
                 () -> runtime.totalMemory() - runtime.freeMemory());
-        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            // ZGC and Shenandoah also report their concurrent cycles, during which the node keeps running.
-            if (!collector.getName().endsWith("Cycles")) {
-                registerPauses(metrics, collector);
-            }
-        }
+        pausingCollectors().forEach(collector -> registerPauses(metrics, collector));
+    }
+
+    public static long gcPauseMillis() {
+        return pausingCollectors()
+                .mapToLong(GarbageCollectorMXBean::getCollectionTime)
+                .sum();
+    }
+
+    /** ZGC and Shenandoah also report their concurrent cycles, during which the node keeps running. */
+    private static Stream<GarbageCollectorMXBean> pausingCollectors() {
+        return ManagementFactory.getGarbageCollectorMXBeans().stream()
+                .filter(collector -> !collector.getName().endsWith("Cycles"));
     }
 
     private static void registerPauses(NodeMetrics metrics, GarbageCollectorMXBean collector) {

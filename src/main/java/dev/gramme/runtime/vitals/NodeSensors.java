@@ -15,7 +15,6 @@ import dev.gramme.runtime.vitals.Sensors.Progress;
 import dev.gramme.runtime.vitals.Sensors.Use;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.transport.PeerTransport;
-import dev.gramme.transport.TransportBounds;
 import dev.gramme.transport.TransportCounts;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.VertxInternal;
@@ -53,13 +52,20 @@ public final class NodeSensors {
     }
 
     public VitalsWatch watch(
-            NodeId self, DiskReaders readers, PeerTransport transport, BulkDeleteLoop deletes, Vertx vertx) {
+            NodeId self,
+            DiskReaders readers,
+            PeerTransport transport,
+            BulkDeleteLoop deletes,
+            Absences absences,
+            MachineSensors machine,
+            Vertx vertx) {
         watchWaits(readers, vertx);
-        watchResources(transport.counts());
+        machine.declare(sensors, meters, transport.counts());
+        watchQueueSlots();
         watchErrors(transport.counts());
         watchClusterTasks();
         watchLocalTasks(deletes);
-        return new VitalsWatch(self, sensors, meters, transport, control, this::isAvoided);
+        return new VitalsWatch(self, sensors, meters, transport, control, absences, machine, this::isAvoided);
     }
 
     private boolean isAvoided(NodeId node) {
@@ -93,29 +99,7 @@ public final class NodeSensors {
         });
     }
 
-    private void watchResources(TransportCounts counts) {
-        Runtime runtime = Runtime.getRuntime();
-        sensors.watchResource(
-                "file descriptors",
-                PEAK_SECONDS,
-                new FileDescriptors()::read,
-                "Raise the limit of open files (`ulimit -n`, `LimitNOFILE=`), or find the client that leaks connections.");
-        sensors.watchResource(
-                "heap memory (MiB)",
-                Vitals.WINDOW_SECONDS,
-                () -> new Use((runtime.totalMemory() - runtime.freeMemory()) >> 20, runtime.maxMemory() >> 20),
-                "Raise `--memory`, or send fewer large values at once.");
-        sensors.watchResource(
-                "client connections",
-                PEAK_SECONDS,
-                () -> new Use(
-                        meters.number("gramme.client.connections"), meters.number("gramme.client.connections.limit")),
-                "Shrink the clients' connection pools, or add nodes.");
-        sensors.watchResource(
-                "bridge connections",
-                PEAK_SECONDS,
-                () -> new Use(counts.inboundConnections.sum(), TransportBounds.DEFAULT.maxInboundConnections()),
-                "Only members should connect to the bridge's port.");
+    private void watchQueueSlots() {
         sensors.watchResource(
                 "queue slots of a data loop",
                 PEAK_SECONDS,

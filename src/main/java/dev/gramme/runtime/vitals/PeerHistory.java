@@ -9,6 +9,7 @@ final class PeerHistory {
     /** Far above the round trip of a local network, and below the 200 ms after which TCP repeats a lost packet. */
     private static final long LATE_PING_MILLIS = 150;
 
+    private static final int MIN_SATURATED_SECONDS = 3;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RESTARTS_KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
 
@@ -17,6 +18,8 @@ final class PeerHistory {
     private final Samples avoidedNanos = new Samples(Vitals.WINDOW_SECONDS);
     private final ArrayDeque<Long> restartNanos = new ArrayDeque<>();
     private final Samples pings = new Samples(Vitals.WINDOW_SECONDS);
+    private final Samples saturatedBytes = new Samples(Vitals.WINDOW_SECONDS);
+    private long sentBytes;
     private long lastRoundTripNanos;
     private long knownBootId;
     private long connections;
@@ -41,6 +44,8 @@ final class PeerHistory {
         if (status.connected()) {
             roundTripNanos.add(status.roundTripNanos(), nowNanos);
         }
+        saturatedBytes.add(isLate && status.queuedBytes() > 0 ? status.sentBytes() - sentBytes : 0, nowNanos);
+        sentBytes = status.sentBytes();
         return new Vitals.PeerView(
                 Math.round(roundTripNanos.median() / 1e4) / 1e2,
                 troubledNanos.share(),
@@ -49,7 +54,8 @@ final class PeerHistory {
                 status.connected() ? null : status.lastError(),
                 restarts(nowNanos),
                 siteMillis,
-                pings.sum());
+                pings.sum(),
+                saturatedBytes.medianOfPositive(MIN_SATURATED_SECONDS));
     }
 
     /** The time for which the peer was stopped says nothing about the link. */

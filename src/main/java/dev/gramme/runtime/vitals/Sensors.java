@@ -22,14 +22,16 @@ public final class Sensors {
     private static final double HARMLESS_WAITS = 0.2;
 
     /** A reading of a limited resource. */
-    public record Use(long used, long limit) {}
+    public record Use(long used, long limit) {
+        public static final Use UNKNOWN = new Use(0, 0);
+    }
 
     /** A reading of a task. It advances when {@code left} falls or {@code done} changes. */
     public record Progress(long left, long done) {}
 
     private record Wait(String what, LongSupplier ageNanos, String advice, Samples lostNanos) {}
 
-    private record Resource(String name, Supplier<Use> use, String advice, Samples used) {}
+    private record Resource(String name, Supplier<Use> use, Supplier<String> advice, Samples used) {}
 
     private record ErrorCount(String name, LongSupplier total, Samples growth) {}
 
@@ -65,6 +67,11 @@ public final class Sensors {
 
     /** @param seconds how long a use must last to count */
     public void watchResource(String name, int seconds, Supplier<Use> use, String advice) {
+        watchResource(name, seconds, use, () -> advice);
+    }
+
+    /** @param advice called only while the resource is scarce */
+    public void watchResource(String name, int seconds, Supplier<Use> use, Supplier<String> advice) {
         resources.add(new Resource(name, use, advice, new Samples(seconds)));
     }
 
@@ -87,12 +94,26 @@ public final class Sensors {
         }
     }
 
-    Vitals sample(Vitals.Requests requests, Map<String, Vitals.PeerView> peers, long nowNanos) {
+    Vitals sample(
+            Vitals.Requests requests,
+            Map<String, Vitals.PeerView> peers,
+            Map<String, Absence> absences,
+            Vitals.Machine machine,
+            long nowNanos) {
         probes.forEach(QueueProbe::send);
         List<Vitals.Latency> typical = latencies.stream()
                 .flatMap(each -> each.sample(nowNanos).stream())
                 .toList();
-        return new Vitals(requests, errors(nowNanos), delays(), typical, resources(nowNanos), stalls(nowNanos), peers);
+        return new Vitals(
+                requests,
+                errors(nowNanos),
+                delays(),
+                typical,
+                resources(nowNanos),
+                stalls(nowNanos),
+                peers,
+                absences,
+                machine);
     }
 
     private Map<String, Long> errors(long nowNanos) {
@@ -107,7 +128,7 @@ public final class Sensors {
     private List<Vitals.Delay> delays() {
         List<Vitals.Delay> delays = new ArrayList<>();
         delays.add(new Vitals.Delay(
-                "it was paused",
+                Vitals.Delay.PAUSED,
                 pausedNanos.share(),
                 HARMLESS_PAUSES,
                 "Look for CPU throttling, swapping, an overloaded host, or long garbage collections."));
@@ -122,7 +143,9 @@ public final class Sensors {
         for (Resource resource : resources) {
             Use use = resource.use.get();
             resource.used.add(use.used, nowNanos);
-            uses.add(new Vitals.Resource(resource.name, resource.used.min(), use.limit, resource.advice));
+            long used = resource.used.min();
+            String advice = Vitals.Resource.isScarce(used, use.limit) ? resource.advice.get() : "";
+            uses.add(new Vitals.Resource(resource.name, used, use.limit, advice));
         }
         return uses;
     }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param errors how often each kind has occurred, by its name in the plural
  * @param peers how the node sees each other node
+ * @param absences what it knows about the members that are not up
+ * @param machine null in the reports of versions before 0.7
  */
 @RegisterForReflection
 public record Vitals(
@@ -21,9 +24,27 @@ public record Vitals(
         List<Latency> latencies,
         List<Resource> resources,
         List<Stall> stalls,
-        Map<String, PeerView> peers) {
+        Map<String, PeerView> peers,
+        Map<String, Absence> absences,
+        @Nullable Machine machine) {
 
     public static final int WINDOW_SECONDS = 20;
+
+    /**
+     * Counts of the runtime and the kernel, each as a share from 0 to 1.
+     *
+     * @param gcShare of the time, spent in garbage collection pauses
+     * @param throttledShare of the scheduler's periods, in which the process hit its CPU limit
+     * @param lostShare of the TCP packets that the host or container has sent; 0 unless losses are continual
+     */
+    @RegisterForReflection
+    public record Machine(double gcShare, double throttledShare, double lostShare) {
+        public static final Machine CALM = new Machine(0, 0, 0);
+    }
+
+    public Optional<Resource> resource(String name) {
+        return resources.stream().filter(each -> each.name.equals(name)).findAny();
+    }
 
     /** Clients' requests for data. A slow one took over a second, and one that its client gave up has failed. */
     @RegisterForReflection
@@ -37,7 +58,9 @@ public record Vitals(
      * @param harmlessShare what a busy but healthy machine may reach
      */
     @RegisterForReflection
-    public record Delay(String what, double share, double harmlessShare, String advice) {}
+    public record Delay(String what, double share, double harmlessShare, String advice) {
+        public static final String PAUSED = "it was paused";
+    }
 
     /**
      * The typical duration of an operation. One that was too rare to tell is not reported.
@@ -49,7 +72,17 @@ public record Vitals(
 
     /** @param used the least use in the last seconds, so that a peak does not count */
     @RegisterForReflection
-    public record Resource(String name, long used, long limit, String advice) {}
+    public record Resource(String name, long used, long limit, String advice) {
+        public static final String HEAP = "heap memory (MiB)";
+        public static final String INODES = "inodes";
+        public static final String DESCRIPTORS = "file descriptors";
+
+        private static final double SCARCE_SHARE = 0.9;
+
+        public static boolean isScarce(long used, long limit) {
+            return used > SCARCE_SHARE * limit;
+        }
+    }
 
     /** A task that has work left, and has done none for longer than it should. */
     @RegisterForReflection
@@ -66,6 +99,7 @@ public record Vitals(
      * @param restarts of the peer in the last five minutes; 0 unless the latest lies in the window
      * @param siteMillis the configured round trip to the peer's site; 0 within a site
      * @param pings the number of seconds with a new round trip. It is low for the quiet links of a large cluster
+     * @param saturatedBytesPerSecond what the link carried while messages queued for it; 0 if they seldom did
      */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.NON_DEFAULT)
@@ -77,5 +111,11 @@ public record Vitals(
             @Nullable String error,
             int restarts,
             int siteMillis,
-            long pings) {}
+            long pings,
+            long saturatedBytesPerSecond) {
+        /** Whether a connection's error says that the host is there, but nothing listens. */
+        public static boolean isPortClosed(String error) {
+            return error.contains("Connection refused");
+        }
+    }
 }

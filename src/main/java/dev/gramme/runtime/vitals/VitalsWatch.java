@@ -2,6 +2,8 @@ package dev.gramme.runtime.vitals;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.transport.PeerStatus;
@@ -13,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +43,8 @@ public final class VitalsWatch implements AutoCloseable {
     private final LoadMeters meters;
     private final PeerTransport transport;
     private final RingAdmin ring;
+    private final Absences absences;
+    private final MachineSensors machine;
     private final Predicate<NodeId> isAvoided;
     private final Thread thread =
             Thread.ofPlatform().name("gramme-vitals").daemon().unstarted(this::run);
@@ -63,12 +68,16 @@ public final class VitalsWatch implements AutoCloseable {
             LoadMeters meters,
             PeerTransport transport,
             RingAdmin ring,
+            Absences absences,
+            MachineSensors machine,
             Predicate<NodeId> isAvoided) {
         this.self = self;
         this.sensors = sensors;
         this.meters = meters;
         this.transport = transport;
         this.ring = ring;
+        this.absences = absences;
+        this.machine = machine;
         this.isAvoided = isAvoided;
         sensors.watchErrors("errors in its log", loggedErrors::count);
     }
@@ -86,7 +95,15 @@ public final class VitalsWatch implements AutoCloseable {
         }
         Vitals.Stall stall = new Vitals.Stall("Self-monitoring", ageSeconds, "Check the node's disk and its log.");
         return new Vitals(
-                new Vitals.Requests(0, 0, 0), Map.of(), List.of(), List.of(), List.of(), List.of(stall), Map.of());
+                new Vitals.Requests(0, 0, 0),
+                Map.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(stall),
+                Map.of(),
+                Map.of(),
+                null);
     }
 
     /** The cause and the remedy, if the other members can't connect to this node. */
@@ -100,6 +117,16 @@ public final class VitalsWatch implements AutoCloseable {
                 .map(own -> self + " is not ready, because it reaches most other members but hears nothing from them."
                         + " Allow inbound connections to " + own.bridge() + " in the firewall or network policy, or"
                         + " correct this address with --advertise");
+    }
+
+    /** See {@link Absences#shutOut}. */
+    public Optional<String> shutOut() {
+        return absences.shutOut();
+    }
+
+    /** Either reason for which this node is cut off from running members. */
+    public Optional<String> isolation() {
+        return shutOut().or(this::inboundBlock);
     }
 
     private void run() {
@@ -125,8 +152,30 @@ public final class VitalsWatch implements AutoCloseable {
         ClusterView view = ring.view();
         Map<NodeId, PeerStatus> peers = transport.peers();
         checkInbound(peers, view, nowNanos);
-        latest = sensors.sample(requests(nowNanos), peerViews(peers, view, nowNanos), nowNanos);
+        checkAbsences(peers, view);
+        latest = sensors.sample(
+                requests(nowNanos),
+                peerViews(peers, view, nowNanos),
+                absences.latest(),
+                machine.sample(nowNanos),
+                nowNanos);
         sampledNanos = nowNanos;
+    }
+
+    private void checkAbsences(Map<NodeId, PeerStatus> peers, ClusterView view) {
+        ClusterSnapshot cluster = ring.cluster();
+        Set<NodeId> inRing = view.topology().members();
+        SortedMap<NodeId, Absences.Sighting> members = new TreeMap<>();
+        for (MemberState member : cluster.members()) {
+            if (inRing.contains(member.id()) && peers.get(member.id()) instanceof PeerStatus link) {
+                members.put(member.id(), Absences.Sighting.of(member, link, view.bootId(member.id())));
+            }
+        }
+        boolean wasShutOut = shutOut().isPresent();
+        absences.sample(members, cluster.disputes().reasons());
+        if (!wasShutOut) {
+            shutOut().ifPresent(LOG::warn);
+        }
     }
 
     private void checkInbound(Map<NodeId, PeerStatus> peers, ClusterView view, long nowNanos) {
@@ -165,5 +214,6 @@ public final class VitalsWatch implements AutoCloseable {
     public void close() {
         isClosed = true;
         loggedErrors.close();
+        machine.close();
     }
 }

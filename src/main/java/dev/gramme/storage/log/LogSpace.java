@@ -1,8 +1,12 @@
 package dev.gramme.storage.log;
 
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.StoreFailure;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -13,6 +17,9 @@ final class LogSpace {
     private static final int CHECK_BYTES = 512 << 10;
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long FULL_AT_LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** More than a new segment needs, and than the node frees by deleting its spare ones. */
+    private static final int PROBE_FILES = 8;
 
     private final Disk disk;
     private final Path directory;
@@ -71,14 +78,34 @@ final class LogSpace {
      * does not alternate between full and not full.
      */
     void probe() {
-        // The free space does not show that a quota is used up. Only another try after some time can tell.
+
         if (!full || System.nanoTime() - fullSinceNanos < FULL_AT_LEAST_NANOS) {
             return;
         }
-        if (usableBytes() >= minFreeBytes + minFreeBytes / 4) {
+        if (usableBytes() < minFreeBytes + minFreeBytes / 4) {
+            return;
+        }
+        if (!canCreate(PROBE_FILES)) {
+            fullSinceNanos = System.nanoTime();
+        } else {
             bytesSinceCheck = 0;
             checkedNanos = System.nanoTime();
             full = false;
+        }
+    }
+
+    /** The free space does not show a lack of inodes, descriptors or quota. Only an attempt does. */
+    private boolean canCreate(int files) {
+        try (FileChannel file = FileChannel.open(
+                directory.resolve("probe-" + files),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
+            file.write(ByteBuffer.allocate(1));
+            return files == 1 || canCreate(files - 1);
+        } catch (IOException failure) {
+            // Any other failure is left to the next write, which stops the node and reports it.
+            return !Disk.isFull(failure) && StoreFailure.of(failure) != StoreFailure.UNAVAILABLE;
         }
     }
 }

@@ -176,7 +176,7 @@ function row(member, seenBy, colours, chosen, point) {
 
 function state(member) {
   const words = [
-    member.standing === 'leaving-for-restart' ? 'restarting' : member.liveness,
+    member.standing === 'leaving-for-restart' && !member.problem ? 'restarting' : member.liveness,
     ...(member.inRing ? [] : ['not in the ring']),
     ...(member.writable ? [] : ['read-only']),
   ].join(', ');

@@ -118,7 +118,7 @@ class PackagesIT {
             assertThat(Shell.run(command(installation, "get greetings world --url " + urls.getLast())))
                     .isEqualToIgnoringNewLines("hello");
             // The launcher could find this machine's JDK even without an environment.
-            assertThat(Stream.concat(Stream.of(demo.toHandle()), demo.descendants()))
+            assertThat(Stream.concat(Stream.of(demo.toHandle()), demo.children()))
                     .map(process -> Path.of(process.info().command().orElseThrow()))
                     .hasSize(4)
                     .allSatisfy(executable -> assertThat(executable).startsWith(installation));

@@ -11,6 +11,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
@@ -24,6 +25,7 @@ public final class Relay implements AutoCloseable {
 
     private final ServerSocketChannel listening;
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private volatile long nanosPerByte;
 
     /** Forwards connections from a loopback port to a socket in the file system. */
     static Relay outside(int port, Path socket) throws IOException {
@@ -43,6 +45,11 @@ public final class Relay implements AutoCloseable {
     private Relay(ServerSocketChannel listening, java.net.SocketAddress to) {
         this.listening = listening;
         threads.execute(() -> accept(to));
+    }
+
+    /** Limits the bandwidth of each connection; 0 lifts the limit. */
+    public void throttle(long bitsPerSecond) {
+        nanosPerByte = bitsPerSecond == 0 ? 0 : 8_000_000_000L / bitsPerSecond;
     }
 
     int port() throws IOException {
@@ -90,16 +97,19 @@ public final class Relay implements AutoCloseable {
     }
 
     /** Copies until one end closes, and then closes both. */
-    private static void copy(SocketChannel from, SocketChannel to) {
+    private void copy(SocketChannel from, SocketChannel to) {
         try (from;
                 to) {
             InputStream in = Channels.newInputStream(from);
             OutputStream out = Channels.newOutputStream(to);
             byte[] chunk = new byte[CHUNK_BYTES];
             for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
+                if (nanosPerByte > 0) {
+                    Thread.sleep(Duration.ofNanos(read * nanosPerByte));
+                }
                 out.write(chunk, 0, read);
             }
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             // One end was closed, which is the normal end of a connection.
             return;
         }

@@ -15,9 +15,14 @@ import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.harness.Values;
 import dev.gramme.runtime.metrics.DiskSpace;
+import dev.gramme.runtime.vitals.Inodes;
+import dev.gramme.storage.Fixture;
 import dev.gramme.testing.Prerequisites;
+import dev.gramme.transport.HostAndPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +32,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -63,7 +69,7 @@ class DoctorIT {
 
     @BeforeAll
     static void start() throws Exception {
-        Prerequisites.requirePrograms("gcc", "faketime", "prometheus");
+        Prerequisites.requirePrograms("gcc", "faketime", "prlimit", "prometheus");
         for (String node : List.of("n1", "n2", "n3")) {
             DISKS.add(SmallDisk.mount(directory.resolve(node), 1_024));
         }
@@ -260,16 +266,137 @@ class DoctorIT {
 
     @Test
     @Order(8)
+    void a_disk_runs_out_of_inodes() throws Exception {
+        TestNode sick = cluster.node(3);
+        int logged = sick.log().length();
+        long used = Inodes.of(sick.data()).used();
+        remount(sick, "nr_inodes=" + (used + 3));
+        try {
+            awaitFinding("n3 is running out of inodes");
+            String value = Fixture.noise(1, 1_000_000);
+            Awaitility.await()
+                    .pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> {
+                        useUpInodes(sick.data());
+                        return sick.put("/v1/kv/carts/" + UUID.randomUUID() + "?w=3", value)
+                                        .statusCode()
+                                == 507;
+                    });
+            awaitFinding("n3 can't write to its disk.*run out of inodes");
+            Awaitility.await()
+                    .during(Duration.ofSeconds(2))
+                    .until(() -> !sick.log().substring(logged).contains("has room again"));
+        } finally {
+            remount(sick, "nr_inodes=100000");
+        }
+        soon(() -> assertThat(sick.log().substring(logged)).contains("has room again"));
+    }
+
+    private static void useUpInodes(Path disk) {
+        assertThatThrownBy(() -> {
+                    while (true) {
+                        Files.createTempFile(disk, "other", "");
+                    }
+                })
+                .hasMessageContaining("No space left");
+    }
+
+    private static void remount(TestNode node, String option) throws Exception {
+        Shell.run("mount", "-o", "remount," + option, node.data().toString());
+    }
+
+    @Test
+    @Order(9)
+    void a_second_node_takes_the_id_of_a_member() {
+        Place place = place("twin");
+        List<String> flags =
+                List.of("--seeds=" + cluster.node(1).bridge(), "--partitions=8", "--tls=" + file("tls/gramme"));
+        try (TestNode twin =
+                new TestNode("n3", place, directory.resolve("twin"), directory.resolve("twin.log"), flags).start()) {
+            assertThat(awaitFinding("A second node at " + twin.bridge())).doesNotContain("problem with n3");
+        }
+    }
+
+    @Test
+    @Order(10)
+    void a_client_leaks_connections() throws Exception {
+        TestNode sick = cluster.node(3);
+        List<Socket> leaked = new ArrayList<>();
+        Shell.run("prlimit", "--pid=" + sick.handle().pid(), "--nofile=1000:");
+        try {
+            int port = HostAndPort.parse(sick.http()).port();
+            // The node closes connections that begin no handshake, so the client keeps opening more.
+            soon(() -> {
+                for (long open = descriptorsOf(sick); open < 950; open++) {
+                    leaked.add(new Socket("127.0.0.1", port, InetAddress.getByName("127.0.0.9"), 0));
+                }
+                assertThat(cluster.node(1).get("/v1/cluster/doctor").body())
+                        .containsPattern("n3 is running out of file descriptors.*The client at 127.0.0.9 holds");
+            });
+        } finally {
+            for (Socket socket : leaked) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    @Order(11)
+    void a_file_system_turns_read_only() throws Exception {
+        TestNode sick = cluster.node(3);
+        Path failing = Files.writeString(directory.resolve("n3.slow"), "-1");
+        soon(() -> {
+            cluster.node(1).put("/v1/kv/carts/bob", "tea");
+            assertThat(sick.runs()).isFalse();
+        });
+        Files.delete(failing);
+        assertThat(awaitFinding("CRITICAL: n3 is down.*The disk failed.*Read-only"))
+                .doesNotContain("is restarting");
+
+        remount(sick, "ro");
+        try {
+            assertThat(sick.start().awaitEnd()).isEqualTo(3);
+            awaitFinding("CRITICAL: n3 is down.*failed to start.*Read-only");
+        } finally {
+            remount(sick, "rw");
+        }
+        assertThat(cluster.node(1).get("/v1/cluster/members").body()).contains("stopped: it failed to start");
+    }
+
+    @Test
+    @Order(12)
+    void a_node_restarts_with_another_cluster_key() throws Exception {
+        TestNode sick = cluster.node(3);
+        sick.kill9();
+        sick.with("--cluster-key-file=" + Files.writeString(directory.resolve("other.key"), "k".repeat(32)))
+                .start();
+
+        assertThat(awaitFinding("CRITICAL: n3 is running.*cluster keys differ"))
+                .doesNotContain("is down", "is restarting");
+        soon(() -> assertThat(sick.get("/v1/cluster/doctor").body())
+                .contains("not-accepted", "cluster keys differ")
+                .doesNotContain("is down", "remove"));
+        assertThat(sick.get("/q/health/ready").body()).containsPattern("waitingFor.*no other member accepts it");
+        assertThat(cluster.nodes()).map(node -> node.status("/q/health/ready")).containsExactly(200, 200, 503);
+
+        sick.kill9();
+        sick.with().start().awaitReady();
+        Members.awaitAllUp(cluster);
+    }
+
+    @Test
+    @Order(13)
     void a_node_dies() throws InterruptedException {
         cluster.node(3).kill9();
 
-        awaitFinding("CRITICAL: n3 is down");
+        awaitFinding("CRITICAL: n3 is down.*announced no stop");
         awaitLog(cluster.node(1), "member n3 is down");
         assertThat(cluster.node(1).metric("gramme_partitions_under_replicated")).isEqualTo(8);
     }
 
     @Test
-    @Order(9)
+    @Order(14)
     void a_stream_stalls_without_a_majority() throws InterruptedException {
         cluster.node(2).kill9();
         soon(() -> assertThat(
@@ -280,7 +407,7 @@ class DoctorIT {
     }
 
     @Test
-    @Order(10)
+    @Order(15)
     void nodes_return_with_a_wrong_clock_other_settings_and_short_lived_certificates() throws Exception {
         assertThat(Program.run(directory, "tls", "renew", file("tls"), "--days=3")
                         .status())
@@ -293,6 +420,12 @@ class DoctorIT {
         awaitFinding("A certificate needs attention on .*n2, n3.*expires on");
         awaitLog(cluster.node(1), "member n3 is back");
         awaitFinding("configured inconsistently.*--collect-after");
+    }
+
+    private static long descriptorsOf(TestNode node) throws IOException {
+        try (Stream<Path> open = Files.list(Path.of("/proc/" + node.handle().pid() + "/fd"))) {
+            return open.count();
+        }
     }
 
     private static String file(String name) {

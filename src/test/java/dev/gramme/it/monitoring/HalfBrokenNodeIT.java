@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterAll;
@@ -103,7 +104,7 @@ class HalfBrokenNodeIT {
             soon(() -> assertThat(sick.get(READY).body())
                     .contains("DOWN", "Allow inbound connections to 127.0.0.1:" + RELAY_PORT));
             assertThat(NODES).map(node -> node.status(READY)).containsExactly(200, 200, 503);
-            awaitFinding("n3 is (down|degraded)");
+            awaitFinding("n3 is (not responding|degraded)");
             soon(() -> assertThat(sick.get(DOCTOR).body()).contains("inbound-blocked"));
         } finally {
             relay = Relay.between(RELAY_PORT, BRIDGE_PORT);
@@ -116,13 +117,30 @@ class HalfBrokenNodeIT {
 
     @Test
     @Order(3)
+    void a_thin_link_is_named() {
+        String value = Fixture.noise(2, 500_000);
+        relay.throttle(1_000_000);
+        try {
+            soon(() -> {
+                healthy.put("/v1/kv/photos/" + UUID.randomUUID(), value);
+                assertThat(healthy.get(DOCTOR).body())
+                        .containsPattern("to n3 queue up at .* lack bandwidth")
+                        .doesNotContain("is down");
+            });
+        } finally {
+            relay.throttle(0);
+        }
+    }
+
+    @Test
+    @Order(4)
     void a_node_without_file_descriptors_is_named() throws Exception {
         Shell.run("prlimit", "--pid=" + sick.handle().pid(), "--nofile=3:");
         awaitFinding("n3 is running out of file descriptors");
     }
 
     @Test
-    @Order(4)
+    @Order(5)
     void frozen_peers_leave_a_node_ready() {
         List<TestNode> peers = NODES.subList(1, 3);
         peers.forEach(TestNode::pause);

@@ -91,7 +91,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 62;
+    static final int TYPES = 63;
 
     private final RandomGenerator random;
 
@@ -249,6 +249,7 @@ final class RandomMessages {
                         count(),
                         text(),
                         random.nextBoolean());
+            case 62 -> new Message.LastWords(text());
             case 61 ->
                 new ListReply.Sorted(
                         number(),

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import dev.gramme.protocol.controlplane.ControlCluster.Setup;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.membership.MemberWarnings;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
@@ -23,6 +25,7 @@ import dev.gramme.protocol.message.Rumour;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +61,11 @@ class MemberIdentityTest {
         cluster.run(6_000);
         assertEquals(1, second.stops.size());
         assertTrue(second.stops.get(0).contains("a node with this id is already running"), second.stops.get(0));
+        assertThat(cluster.at(1).snapshot("n2").problem()).isEmpty();
+        assertThat(cluster.at(1).snapshot().problems())
+                .singleElement()
+                .asString()
+                .contains("127.0.0.1:8002");
         assertEquals(5, cluster.running().size());
         for (Process process : cluster.running()) {
             assertEquals(List.of(), process.stops);
@@ -214,6 +222,7 @@ class MemberIdentityTest {
         cluster.run(20_000);
         assertEquals(1, second.stops.size());
         assertTrue(second.stops.get(0).contains("another node with this id already running"));
+        cluster.run(TimeUnit.NANOSECONDS.toMillis(MemberWarnings.REMEMBERED_NANOS));
         cluster.running().forEach(p -> assertEquals(List.of(), p.snapshot().problems()));
         assertAllSeeAllUp();
     }

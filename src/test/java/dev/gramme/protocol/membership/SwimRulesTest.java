@@ -12,6 +12,7 @@ import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,7 +50,7 @@ class SwimRulesTest {
         }
 
         @Override
-        public void refuse(NodeId id, long bootId, String reason) {
+        public void refuseDuplicate(NodeId id, long bootId, @Nullable MemberDescriptor rival) {
             refusals.add(id + " " + bootId);
         }
     }

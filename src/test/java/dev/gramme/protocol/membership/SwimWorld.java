@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs only the membership protocol of many nodes, with a simulated clock and network. A message takes 0.2 to 2 ms, and
@@ -117,6 +118,7 @@ final class SwimWorld {
                 case Message.DiskMarks m -> throw new AssertionError(m);
                 case Message.Clock m -> throw new AssertionError(m);
                 case Message.PodPoll m -> throw new AssertionError(m);
+                case Message.LastWords m -> throw new AssertionError(m);
                 case Message.Refusal m -> throw new AssertionError(m);
             };
         }
@@ -158,7 +160,7 @@ final class SwimWorld {
         }
 
         @Override
-        public void refuse(NodeId refused, long bootId, String reason) {
+        public void refuseDuplicate(NodeId refused, long bootId, @Nullable MemberDescriptor rival) {
             throw new AssertionError("no node is refused here");
         }
     }

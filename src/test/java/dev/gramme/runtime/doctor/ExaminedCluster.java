@@ -11,6 +11,7 @@ import dev.gramme.api.cluster.RingHead;
 import dev.gramme.api.cluster.Site;
 import dev.gramme.api.cluster.Top;
 import dev.gramme.runtime.metrics.DiskSpeed;
+import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,12 @@ public final class ExaminedCluster {
     long errors = 4;
     double pausedShare = 0.09;
     long usedResource = 89;
+    String resource = "widgets";
+    String zone = "west";
+    Vitals.Machine machine = new Vitals.Machine(0.09, 0.2, 0.009);
+    /** Of n2, as the others see it. */
+    Absence absence = Absence.SILENT;
+
     final List<Vitals.Stall> stalls = new ArrayList<>();
 
     double pausedShareOfOthers;
@@ -70,13 +77,19 @@ public final class ExaminedCluster {
     double keyWritesPerSecond = 2_900;
     int siblings = 31;
 
+    void silence() {
+        liveness = "down";
+        lastHeardMillis = 11_000;
+        reports = false;
+    }
+
     public ClusterStatus status() {
         RingHead ring = new RingHead(1, "", replicas, 8, NODES);
         RingChange change =
                 new RingChange(List.of(new RingChange.Progress("n2", "prepared", 4, 1, 0, 0, 0, null)), "2", ring);
         Member second = new Member(
                 "n2",
-                "west",
+                zone,
                 100,
                 "",
                 "",
@@ -143,13 +156,15 @@ public final class ExaminedCluster {
                                 Map.of("mishaps", errors),
                                 List.of(new Vitals.Delay("it was paused", pausedShare, 0.1, "")),
                                 List.of(new Vitals.Latency("a stitch", 24, "")),
-                                List.of(new Vitals.Resource("widgets", usedResource, 100, "")),
+                                List.of(new Vitals.Resource(resource, usedResource, 100, "")),
                                 stalls,
-                                peers));
+                                peers,
+                                Map.of("n2", absence),
+                                machine));
     }
 
     private Map<String, Vitals.PeerView> peersOf(String from) {
-        Vitals.PeerView healthy = new Vitals.PeerView(0.2, 0, 0, 0, null, 0, 0, 20);
+        Vitals.PeerView healthy = new Vitals.PeerView(0.2, 0, 0, 0, null, 0, 0, 20, 0);
         return NODES.stream()
                 .filter(to -> !to.equals(from))
                 .collect(Collectors.toMap(to -> to, to -> links.getOrDefault(from + ">" + to, healthy)));
@@ -158,6 +173,7 @@ public final class ExaminedCluster {
     public List<Diagnosis.Finding> findings() {
         ExaminedCluster healthy = new ExaminedCluster();
         healthy.pausedShare = pausedShareOfOthers;
+        healthy.absence = absence;
         SortedMap<String, NodeFacts> facts = new TreeMap<>(Map.of(
                 "n1",
                 healthy.facts(peersOf("n1"), measured.get("n1")),

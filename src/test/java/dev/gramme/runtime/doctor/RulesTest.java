@@ -6,6 +6,7 @@ import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Diagnosis.Finding;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.DiskSpeed;
+import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,9 +33,28 @@ class RulesTest {
     /** Causes the problem of a rule, and returns words that its finding must have. */
     private String cause(Rule rule) {
         return switch (rule) {
+            case MEMBER_REFUSED -> {
+                cluster.silence();
+                cluster.standing = "leaving-for-restart";
+                cluster.absence = new Absence("", "the keys differ", true);
+                yield "n1 reports: The keys differ.";
+            }
+            case MEMORY_PRESSURE -> {
+                cluster.resource = Vitals.Resource.HEAP;
+                cluster.machine = new Vitals.Machine(0.15, 0, 0);
+                yield "89 of 100 MiB stay in use. Raise `--memory`";
+            }
+            case PACKET_LOSS -> {
+                cluster.machine = new Vitals.Machine(0, 0, 0.05);
+                cluster.links.put("n1>n2", new Vitals.PeerView(0.2, 0.1, 0, 0, null, 0, 0, 20, 0));
+                yield "n2, which retransmits 5%";
+            }
+            case MISSING_ZONE -> {
+                cluster.zone = "default";
+                yield "No zone is set for n2";
+            }
             case MEMBER_DOWN -> {
-                cluster.liveness = "down";
-                cluster.reports = false;
+                cluster.silence();
                 yield "n2 is down";
             }
             case DISK_FULL -> {
@@ -109,7 +129,7 @@ class RulesTest {
                 yield "n2 is degraded: it was paused 33% of the time";
             }
             case BAD_LINK -> {
-                cluster.links.put("n3>n2", new Vitals.PeerView(0, 0.5, 0, 10, "refused", 0, 0, 20));
+                cluster.links.put("n3>n2", new Vitals.PeerView(0, 0.5, 0, 10, "refused", 0, 0, 20, 0));
                 yield "n3 has had no connection to n2 for 10 s (refused)";
             }
             case REQUESTS_FAILING -> {
@@ -126,6 +146,8 @@ class RulesTest {
             }
             case DISK_DAMAGE,
                     INBOUND_BLOCKED,
+                    NOT_ACCEPTED,
+                    DUPLICATE_ID,
                     DISK_ROLLED_BACK,
                     STRAY_WRITES,
                     MIXED_SETTINGS,
@@ -161,7 +183,7 @@ class RulesTest {
             }
             case NO_REPORT -> {
                 cluster.reports = false;
-                cluster.links.put("n1>n2", new Vitals.PeerView(0.2, 0.1, 0, 0, null, 0, 0, 20));
+                cluster.links.put("n1>n2", new Vitals.PeerView(0.2, 0.1, 0, 0, null, 0, 0, 20, 0));
                 yield "n2 could not be checked";
             }
         };

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.cluster.Diagnosis.Finding;
 import dev.gramme.api.cluster.Top;
+import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.runtime.vitals.Vitals.PeerView;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SymptomsTest {
-    private static final PeerView SLOW = new PeerView(300, 1, 0, 0, null, 0, 0, 20);
+    private static final PeerView SLOW = new PeerView(300, 1, 0, 0, null, 0, 0, 20, 0);
     private static final String ALL = "n1>n2 n2>n1 n1>n3 n3>n1 n2>n3 n3>n2";
     private static final String TO_N2 = "n1>n2 n3>n2";
 
@@ -42,14 +43,14 @@ class SymptomsTest {
 
     @Test
     void the_links_to_a_dead_member_are_no_finding() {
-        set(TO_N2, new PeerView(0, 1, 0, 60, "refused", 0, 0, 20));
-        cluster.liveness = "down";
+        set(TO_N2, new PeerView(0, 1, 0, 60, "refused", 0, 0, 20, 0));
+        cluster.silence();
         assertThat(titles()).containsExactly("n2 is down");
     }
 
     @Test
     void a_busy_host_that_delays_all_members_alike_is_no_finding() {
-        set(ALL, new PeerView(40, 0.4, 0.9, 0, null, 0, 0, 20));
+        set(ALL, new PeerView(40, 0.4, 0.9, 0, null, 0, 0, 20, 0));
         cluster.pausedShare = 0.4;
         cluster.pausedShareOfOthers = 0.2;
         assertThat(titles()).isEmpty();
@@ -57,13 +58,13 @@ class SymptomsTest {
 
     @Test
     void a_member_that_requests_avoid_is_named_although_no_client_suffers() {
-        set(TO_N2, new PeerView(0.2, 0, 0.9, 0, null, 0, 0, 20));
+        set(TO_N2, new PeerView(0.2, 0, 0.9, 0, null, 0, 0, 20, 0));
         assertThat(titles()).singleElement().asString().contains("n2", "avoided it 90%");
     }
 
     @Test
     void errors_and_restarts_of_a_member_are_one_finding() {
-        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 3, 0, 20));
+        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 3, 0, 20, 0));
         cluster.errors = 7;
         assertThat(cluster.findings()).first().asString().contains("7 mishaps", "restarted 3 times");
     }
@@ -77,15 +78,15 @@ class SymptomsTest {
 
     @Test
     void a_quick_restart_is_mentioned() {
-        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 1, 0, 20));
+        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 1, 0, 20, 0));
         assertThat(titles()).containsExactly("n2 restarted a moment ago");
     }
 
     @Test
     void a_steady_link_that_is_far_slower_than_the_others_is_named_unless_it_joins_sites() {
-        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 50, 20));
+        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 50, 20, 0));
         assertThat(titles()).isEmpty();
-        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0, 20));
+        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0, 20, 0));
         assertThat(titles()).containsExactly("The link from n1 to n3 is slow or unsteady");
     }
 
@@ -127,7 +128,7 @@ class SymptomsTest {
 
     @Test
     void one_slow_ping_on_a_quiet_link_is_no_finding() {
-        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0, 1));
+        set("n1>n3", new PeerView(60, 0, 0, 0, null, 0, 0, 1, 0));
         assertThat(titles()).isEmpty();
     }
 
@@ -136,5 +137,68 @@ class SymptomsTest {
         logSlowRequests(5, "queue");
         cluster.requests = new Vitals.Requests(548, 12, 0);
         assertThat(titles()).containsExactly("2% of the requests to n2 failed");
+    }
+
+    @Test
+    void a_member_behind_a_thin_link_is_neither_down_nor_to_be_removed() {
+        set(TO_N2, new PeerView(900, 1, 0, 0, null, 0, 0, 20, 125_000));
+        cluster.liveness = "down";
+        cluster.isChanging = true;
+        assertThat(cluster.findings().toString())
+                .contains("n2 is degraded", "1.0 Mbit/s")
+                .doesNotContain("is down", "remove");
+
+        cluster.silence();
+        cluster.absence = new Absence("", "", true);
+        assertThat(cluster.findings().toString())
+                .contains("n2 is not responding")
+                .doesNotContain("is down", "remove");
+    }
+
+    @Test
+    void a_killed_member_is_down_at_once() {
+        set(TO_N2, new PeerView(0, 1, 0, 2, "can't connect: Connection refused", 0, 0, 20, 0));
+        cluster.liveness = "down";
+        assertThat(cluster.findings()).singleElement().asString().contains("n2 is down", "out of memory");
+    }
+
+    @Test
+    void a_stop_on_an_error_or_a_refusal_is_no_restart() {
+        cluster.silence();
+        cluster.standing = "leaving-for-restart";
+        cluster.absence = new Absence("the disk failed", "", true);
+        assertThat(cluster.findings()).singleElement().asString().contains("critical", "The disk failed");
+
+        cluster.absence = new Absence("", "it is too old", false);
+        assertThat(cluster.findings()).singleElement().asString().contains("n2 is down", "It is too old");
+    }
+
+    @Test
+    void only_a_node_with_a_majority_advises_removing_a_silent_member() {
+        cluster.silence();
+        cluster.lastHeardMillis = 600_000;
+        assertThat(cluster.findings().toString()).contains("remove");
+
+        cluster.standingOfN3 = "leaving-for-restart";
+        assertThat(cluster.findings().toString()).contains("no majority").doesNotContain("remove");
+    }
+
+    @Test
+    void pauses_are_traced_to_the_cpu_limit_or_the_heap() {
+        cluster.pausedShare = 0.4;
+        cluster.machine = new Vitals.Machine(0, 0.9, 0);
+        assertThat(cluster.findings().getLast().advice()).contains("CPU limit");
+
+        cluster.resource = Vitals.Resource.HEAP;
+        cluster.machine = new Vitals.Machine(0.37, 0, 0);
+        assertThat(cluster.findings().getLast().advice())
+                .contains("heap", "--memory")
+                .doesNotContain("swapping");
+    }
+
+    @Test
+    void lost_packets_of_other_programs_are_no_finding() {
+        cluster.machine = new Vitals.Machine(0, 0, 0.2);
+        assertThat(titles()).isEmpty();
     }
 }

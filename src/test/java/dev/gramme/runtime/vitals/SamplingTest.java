@@ -20,11 +20,12 @@ class SamplingTest {
     private final Sensors sensors = new Sensors();
 
     private static PeerStatus peer(boolean connected, long roundTripNanos, long connections, long batches) {
-        return new PeerStatus(new HostAndPort("127.0.0.1", 1), connected, 0, "", roundTripNanos, connections, batches);
+        return new PeerStatus(
+                new HostAndPort("127.0.0.1", 1), connected, 0, "", roundTripNanos, connections, batches, 0, "", false);
     }
 
     private Vitals sample(long second) {
-        return sensors.sample(new Vitals.Requests(0, 0, 0), Map.of(), second * SECOND);
+        return sensors.sample(new Vitals.Requests(0, 0, 0), Map.of(), Map.of(), Vitals.Machine.CALM, second * SECOND);
     }
 
     private static boolean isEverBlocked(int pingsPerSecond, LongFunction<PeerStatus> bothPeers) {
@@ -105,6 +106,6 @@ class SamplingTest {
         assertThat(history.sample(peer(false, 0, 1, 0), 1, 300, false, 0).troubledShare())
                 .isPositive();
         assertThat(history.sample(peer(true, 300_000_000, 2, 0), 2, 300, false, SECOND))
-                .isEqualTo(new Vitals.PeerView(300, 0, 0, 0, null, 1, 300, 1));
+                .isEqualTo(new Vitals.PeerView(300, 0, 0, 0, null, 1, 300, 1, 0));
     }
 }

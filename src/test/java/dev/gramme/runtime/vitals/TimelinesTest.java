@@ -51,7 +51,12 @@ class TimelinesTest {
                 readNanos += readMillis * MILLI;
                 sensors.slept(SLEEP_MILLIS * MILLI, lateMillis * MILLI, nowMillis * MILLI);
             }
-            return sensors.sample(new Vitals.Requests(500, failedOf500, 0), Map.of(), nowMillis * MILLI);
+            return sensors.sample(
+                    new Vitals.Requests(500, failedOf500, 0),
+                    Map.of(),
+                    Map.of(),
+                    Vitals.Machine.CALM,
+                    nowMillis * MILLI);
         }
     }
 

@@ -104,7 +104,7 @@ final class ClusterJson {
                 member.storedBytes(),
                 member.progress().settled(),
                 member.program(),
-                member.problem(),
+                member.problem().isEmpty() ? node.whyAway(member.id()).orElse("") : member.problem(),
                 hints);
     }
 

@@ -42,6 +42,7 @@ final class PlanWarnings {
         int ownersPerPartition = after.ownersPerPartition();
         replicas(before, after, warnings);
         crowdedPartitions(after, ownersPerPartition, warnings);
+        missingZones(after, warnings);
         for (NodeId node : excluded) {
             warnings.add(
                     node + " is removed permanently: writes that it alone has acknowledged are lost, and its places are"
@@ -245,6 +246,18 @@ final class PlanWarnings {
                 warnings.add(member.id() + " owns " + share + " partitions, its weight alone would give it "
                         + Math.round(ideal) + ": owners must be distinct nodes, in different zones if possible");
             }
+        }
+    }
+
+    private static void missingZones(Ring after, List<String> warnings) {
+        List<RingMember> without = after.members().values().stream()
+                .filter(member -> RingMember.isNoZone(member.zone()))
+                .toList();
+        if (without.size() < after.members().size()) {
+            without.forEach(
+                    member -> warnings.add(
+                            member.id() + " has no zone, although other members have one. '" + member.zone()
+                                    + "' counts as a separate zone, so two copies of a key may share a real one: set its --zone"));
         }
     }
 }

@@ -30,9 +30,6 @@ import java.util.stream.Stream;
  * ordinal acts, so that pods do not commit rival changes.
  */
 final class ResizeRules {
-    /** The zones of a node without {@code --zone}, and of a pod whose host has no label. */
-    private static final List<String> NO_ZONES = List.of("default", RingMember.UNLABELLED_ZONE);
-
     private ResizeRules() {}
 
     static RingStep decide(Situation situation) {
@@ -218,10 +215,10 @@ final class ResizeRules {
             MemberDescriptor record = cluster.records().get(member.id());
             if (record != null
                     && pods.contains(member.id())
-                    && !NO_ZONES.contains(record.zone())
+                    && !RingMember.isNoZone(record.zone())
                     && !record.zone().equals(member.zone())) {
                 moved.put(member.id(), record.zone());
-            } else if (pods.contains(member.id()) && NO_ZONES.contains(member.zone())) {
+            } else if (pods.contains(member.id()) && RingMember.isNoZone(member.zone())) {
                 // The first pod with a label would be alone in its zone, and so receive every partition.
                 return new TreeMap<>();
             }

@@ -121,4 +121,13 @@ class PlanWarningsTest {
                 .asString()
                 .contains("quorum=strict will wait for another site");
     }
+
+    @Test
+    void a_member_without_a_zone_is_named_only_if_others_have_one() {
+        RingMember without = new RingMember(new NodeId("n5"), "default", 100);
+        Ring alone = Claim.first(16, 1, List.of(without));
+        Ring mixed = Claim.change(alone, List.of(MEMBERS.getFirst(), without));
+        assertThat(PlanWarnings.of(alone, mixed, new TreeSet<>())).anyMatch(line -> line.startsWith("n5 has no zone"));
+        assertThat(PlanWarnings.of(mixed, alone, new TreeSet<>())).noneMatch(line -> line.contains("no zone"));
+    }
 }

@@ -1,0 +1,157 @@
+package dev.gramme.runtime.vitals;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.membership.MemberWarnings;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.PeerStatus;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Remembers why each member is away until it is back, and recognises that no member accepts this node. Thread-safe.
+ *
+ * <p>A refusal is mutual, and does not say which side is misconfigured. A node that has just started takes the blame if
+ * nobody accepts it. One that was in service does so only if at least two members, and most, refuse it. So neither dead
+ * peers nor a single misconfigured one make a healthy node unready.
+ */
+public final class Absences {
+    private static final int MAX_ERROR_CHARS = 600;
+
+    /** As long as a starting node waits for its peers before it is ready without them. */
+    private static final int STARTING_SAMPLES = 30;
+
+    /** A member that stays up for so long after last words was not their sender: a second process has used its id. */
+    private static final int OUTLIVED_SAMPLES = 5;
+
+    private static final int RUNNING_SAMPLES = 10;
+
+    /**
+     * One second's evidence about a member.
+     *
+     * @param hasAnswered whether it has ever answered a probe of this process
+     * @param refusal why it and this node refuse each other now; empty if they don't
+     */
+    record Sighting(PeerStatus link, long bootId, boolean isUp, boolean hasAnswered, String refusal) {
+        static Sighting of(MemberState member, PeerStatus link, long bootId) {
+            boolean isUp = member.liveness() == Liveness.State.UP;
+            String refusal = link.refusal();
+            if (!isUp && member.problem().startsWith(MemberWarnings.REFUSED)) {
+                refusal = member.problem().substring(MemberWarnings.REFUSED.length());
+            } else if (!isUp && member.problem().startsWith(MemberWarnings.REFUSING)) {
+                refusal = member.problem();
+            }
+            return new Sighting(link, bootId, isUp, member.roundTripNanos() > 0, refusal);
+        }
+    }
+
+    private static final class History {
+        String error = "";
+        String refusal = "";
+        long bootId;
+        long batches;
+        int silentSamples = RUNNING_SAMPLES;
+        int upSamples;
+
+        Absence sample(Sighting now, String dispute) {
+            silentSamples = now.link.receivedBatches() > batches ? 0 : Math.min(silentSamples + 1, RUNNING_SAMPLES);
+            batches = now.link.receivedBatches();
+            upSamples = now.isUp ? Math.min(upSamples + 1, OUTLIVED_SAMPLES) : 0;
+            if (now.bootId != bootId || upSamples == OUTLIVED_SAMPLES) {
+                error = "";
+                refusal = "";
+            }
+            bootId = now.bootId;
+            String current = Stream.of(
+                            now.refusal, dispute, now.link.sendsWrongKey() && !now.isUp ? PeerStatus.WRONG_KEY : "")
+                    .filter(text -> !text.isEmpty())
+                    .findFirst()
+                    .orElse("");
+            if (!current.isEmpty()) {
+                error = "";
+                refusal = current;
+            } else if (now.isUp) {
+                refusal = "";
+            }
+            return new Absence(
+                    error, refusal, !current.isEmpty() || now.link.connected() || silentSamples < patience(now.link));
+        }
+
+        /** If nothing listens at a member's address, only a steady flow of messages shows that it runs. */
+        private static int patience(PeerStatus link) {
+            return Vitals.PeerView.isPortClosed(link.lastError()) ? 2 : RUNNING_SAMPLES;
+        }
+    }
+
+    private final Map<NodeId, History> histories = new HashMap<>();
+    private int unrefusedSamples;
+    private boolean wasInService;
+    private volatile Map<String, Absence> latest = Map.of();
+    private volatile Optional<String> shutOut = Optional.empty();
+
+    public static Message.LastWords lastWords(String error) {
+        String line = error.replaceAll("\\p{Cntrl}", " ");
+        return new Message.LastWords(
+                line.codePointCount(0, line.length()) <= MAX_ERROR_CHARS
+                        ? line
+                        : line.substring(0, line.offsetByCodePoints(0, MAX_ERROR_CHARS)));
+    }
+
+    /** @param bootId of the member's last known process. The error is forgotten when another one is admitted */
+    public synchronized void stopped(NodeId member, long bootId, String error) {
+        if (histories.get(member) instanceof History history) {
+            history.error = error;
+            history.refusal = "";
+            history.bootId = bootId;
+            history.upSamples = 0;
+        }
+    }
+
+    /**
+     * Takes one sample per second of the other members of the ring.
+     *
+     * @param disputes about data directories, which have their own rule for readiness
+     */
+    synchronized void sample(SortedMap<NodeId, Sighting> members, Map<NodeId, String> disputes) {
+        histories.keySet().retainAll(members.keySet());
+        Map<String, Absence> absent = new TreeMap<>();
+        members.forEach((id, now) -> {
+            Absence absence =
+                    histories.computeIfAbsent(id, first -> new History()).sample(now, disputes.getOrDefault(id, ""));
+            if (!now.isUp && !absence.equals(Absence.SILENT)) {
+                absent.put(id.name(), absence);
+            }
+        });
+        latest = absent;
+        shutOut = judge(members);
+    }
+
+    private Optional<String> judge(SortedMap<NodeId, Sighting> members) {
+        SortedMap<NodeId, Sighting> refusing = new TreeMap<>(members);
+        refusing.values().removeIf(member -> member.refusal.isEmpty());
+        boolean isAccepted = members.values().stream()
+                .anyMatch(member -> member.isUp && member.hasAnswered && member.refusal.isEmpty());
+        unrefusedSamples = refusing.isEmpty() ? unrefusedSamples + 1 : 0;
+        wasInService |= isAccepted || unrefusedSamples >= STARTING_SAMPLES;
+        int needed = wasInService ? Math.max(2, members.size() / 2 + 1) : 1;
+        return isAccepted || refusing.size() < needed
+                ? Optional.empty()
+                : Optional.of("this node is not ready, because no other member accepts it. About " + refusing.firstKey()
+                        + ": " + refusing.firstEntry().getValue().refusal);
+    }
+
+    /** By the member's name. */
+    public Map<String, Absence> latest() {
+        return latest;
+    }
+
+    /** The cause and the remedy, if no member accepts this node. */
+    public Optional<String> shutOut() {
+        return shutOut;
+    }
+}
