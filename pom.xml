@@ -108,7 +108,8 @@
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-csv</artifactId>
     </dependency>
-    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId></dependency>
+    <!-- Pinned, because StoreFile overrides internals of MVStore. Review it before you change the version. -->
+    <dependency><groupId>com.h2database</groupId><artifactId>h2</artifactId><version>2.4.240</version></dependency>
     <!-- For the console. Its lib.js names these versions. -->
     <dependency><groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>3.3.3</version></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
