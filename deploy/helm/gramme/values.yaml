@@ -113,8 +113,8 @@ backup:
   serviceAccountName: ""
   # A secret whose entry "key" encrypts the backups.
   encryptionKeySecret: ""
-  # A job that takes longer is stopped, and the next one continues its work.
-  deadlineSeconds: 21600
+  # A job that takes longer is stopped, and the next one continues its work. 0 means no limit.
+  deadlineSeconds: 0
   # A secret whose entry "ca.crt" has the private CA of the S3 store.
   caSecret: ""
   # A proxy for the S3 store, such as http://proxy:3128. If it needs a password, put HTTPS_PROXY into envSecret instead.

@@ -15,7 +15,9 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
-      activeDeadlineSeconds: {{ $backup.deadlineSeconds | default 21600 | int64 }}
+      {{- with $backup.deadlineSeconds | int64 }}
+      activeDeadlineSeconds: {{ . }}
+      {{- end }}
       template:
         spec:
           restartPolicy: Never

@@ -1,9 +1,12 @@
 package dev.gramme.tls;
 
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 
 /** A CA for tests, with the files of the nodes that it has signed. */
 public final class Issuer {
@@ -36,5 +39,11 @@ public final class Issuer {
         }
         return new CertificateFiles(
                 Path.of("tls"), Buffer.buffer(issued.certificate()), Buffer.buffer(issued.key()), authorities);
+    }
+
+    /** Returns the context of a server on loopback, and writes the CA that its clients must trust. */
+    public SSLContext server(Path authorityFile) throws IOException {
+        Files.writeString(authorityFile, authority.text().certificate());
+        return ClientTls.context(authorityFile, Credentials.of(node("any", this)));
     }
 }

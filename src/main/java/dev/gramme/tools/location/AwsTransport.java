@@ -16,10 +16,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Sends the requests to S3 and STS, in place of the AWS library's own transport. It trusts the CAs of
  * {@code AWS_CA_BUNDLE}, uses the {@link HttpsProxy}, and gives each request a deadline. Thread-safe.
+ *
+ * <p>A machine's proxy often can't reach a store in the local network. Such a store is reached directly, as it was
+ * before version 0.6.
  */
 final class AwsTransport {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
@@ -30,15 +34,19 @@ final class AwsTransport {
     /** Java sets these headers itself. */
     private static final Set<String> RESERVED = Set.of("host", "content-length");
 
+    private static final int PROXY_NEEDS_PASSWORD = 407;
+
     private final HttpsProxy proxy;
     private final HttpClient client;
+    private final HttpClient direct;
+
+    /** By host and port, whether the first answer came through the proxy. */
+    private final Map<String, Boolean> isProxied = new ConcurrentHashMap<>();
 
     AwsTransport(AwsSettings settings) throws IOException {
         this.proxy = new HttpsProxy(settings);
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_TIMEOUT)
-                .proxy(proxy);
+        HttpClient.Builder builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
         try {
             settings.variable("AWS_CA_BUNDLE")
                     .or(() -> settings.property(settings.profile(), "ca_bundle"))
@@ -47,12 +55,18 @@ final class AwsTransport {
             throw new IOException(
                     "AWS_CA_BUNDLE or ca_bundle must name a PEM file with certificates: " + e.getMessage(), e);
         }
-        this.client = builder.build();
+        this.direct = builder.build();
+        this.client = builder.proxy(proxy).build();
     }
 
     /** @param attempt counts from 1 */
     com.github.davidmoten.aws.lw.client.HttpClient forAttempt(int attempt) {
         return (url, method, headers, body, connectMillis, patienceMillis) -> {
+            if (url.getHost().contains("_")) {
+                // Java's HttpClient refuses such names, which Compose gives to services. HttpURLConnection takes them.
+                return com.github.davidmoten.aws.lw.client.HttpClient.defaultClient()
+                        .request(url, method, headers, body, (int) CONNECT_TIMEOUT.toMillis(), patienceMillis);
+            }
             Duration patience = Duration.ofMillis(patienceMillis);
             byte[] content = body == null ? new byte[0] : body;
             HttpRequest request = request(url.toString(), headers)
@@ -72,7 +86,6 @@ final class AwsTransport {
                     request.header(name, value);
                 }
             });
-            proxy.authorization(uri).ifPresent(value -> request.header("Proxy-Authorization", value));
             return request;
         } catch (IllegalArgumentException e) {
             throw new IOException("its host name or its credentials have a character that HTTP does not allow", e);
@@ -80,6 +93,52 @@ final class AwsTransport {
     }
 
     private ResponseInputStream send(HttpRequest request, Duration patience) throws IOException {
+        String store = request.uri().getAuthority();
+        if (!proxy.isUsedFor(request.uri()) || !isProxied.getOrDefault(store, true)) {
+            return send(direct, request, patience);
+        }
+        try {
+            ResponseInputStream answer = sendThroughProxy(request, patience);
+            isProxied.putIfAbsent(store, true);
+            return answer;
+        } catch (InterruptedIOException e) {
+            throw e;
+        } catch (IOException e) {
+            String failure = e.getMessage() + " (through HTTPS_PROXY)";
+            if (isProxied.getOrDefault(store, false)) {
+                throw new IOException(failure, e);
+            }
+            return sendWithoutProxy(request, patience, failure);
+        }
+    }
+
+    private ResponseInputStream sendThroughProxy(HttpRequest request, Duration patience) throws IOException {
+        HttpRequest.Builder authorized = HttpRequest.newBuilder(request, (name, value) -> true);
+        proxy.authorization(request.uri()).ifPresent(value -> authorized.header("Proxy-Authorization", value));
+        ResponseInputStream answer = send(client, authorized.build(), patience);
+        if (answer.statusCode() == PROXY_NEEDS_PASSWORD) {
+            answer.close();
+            throw new IOException("status 407. Check the user and the password of the proxy");
+        }
+        return answer;
+    }
+
+    private ResponseInputStream sendWithoutProxy(HttpRequest request, Duration patience, String failure)
+            throws IOException {
+        try {
+            ResponseInputStream answer = send(direct, request, patience);
+            if (isProxied.putIfAbsent(request.uri().getAuthority(), false) == null) {
+                System.err.println("gramme: warning: " + failure + ". Connecting to "
+                        + request.uri().getHost() + " directly. Add it to NO_PROXY, or check the proxy");
+            }
+            return answer;
+        } catch (IOException e) {
+            throw new IOException(failure + "; without the proxy: " + e.getMessage(), e);
+        }
+    }
+
+    private static ResponseInputStream send(HttpClient client, HttpRequest request, Duration patience)
+            throws IOException {
         try {
             HttpResponse<InputStream> answer = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
             // If a proxy refuses the tunnel, there is no body.
@@ -94,7 +153,6 @@ final class AwsTransport {
         } catch (IOException e) {
             throw new IOException(
                     Objects.requireNonNullElse(e.getMessage(), "no connection")
-                            + (proxy.isUsedFor(request.uri()) ? " (through HTTPS_PROXY)" : "")
                             + (ClientTls.isUntrusted(e)
                                     ? ". If a private CA has signed the certificate, name its file in AWS_CA_BUNDLE"
                                     : ""),

@@ -18,6 +18,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -80,6 +81,11 @@ final class S3Bucket {
         }
         // The signature covers the Host header, which leaves out a default port.
         return (own.replaceFirst("/+$", "") + "/" + name).replaceFirst(own.startsWith("https") ? ":443/" : ":80/", "/");
+    }
+
+    /** Cloudflare R2 refuses an upload unless all parts but the last have one size. */
+    boolean needsEqualParts() {
+        return url.toLowerCase(Locale.ROOT).contains(".r2.cloudflarestorage.com/");
     }
 
     String describe(String key) {
@@ -166,7 +172,6 @@ final class S3Bucket {
         }
         return switch (answer.statusCode()) {
             case 401, 403 -> ". Check the credentials and their permissions";
-            case 407 -> ". Check the user and the password in HTTPS_PROXY";
             case NOT_FOUND -> ". Check that the bucket exists";
             default -> "";
         };

@@ -55,11 +55,20 @@ final class S3Download extends InputStream {
             return switch (answer.statusCode()) {
                 case S3Bucket.NOT_FOUND -> Optional.empty();
                 case BEYOND_THE_END -> Optional.of(new byte[0]);
-                case PARTIAL_CONTENT -> Optional.of(answer.readAllBytes());
+                case PARTIAL_CONTENT -> Optional.of(whole(answer));
                 // A store that ignores ranges sends the whole object.
                 default -> Optional.of(answer.skip(offset) < offset ? new byte[0] : answer.readNBytes(length));
             };
         }
+    }
+
+    /** A broken connection must not pass for a short file, and {@code HttpURLConnection} may not report it. */
+    private static byte[] whole(ResponseInputStream answer) throws IOException {
+        byte[] bytes = answer.readAllBytes();
+        if (bytes.length < answer.header("Content-Length").map(Long::parseLong).orElse(0L)) {
+            throw new EOFException("the connection was closed");
+        }
+        return bytes;
     }
 
     @Override

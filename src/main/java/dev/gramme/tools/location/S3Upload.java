@@ -21,6 +21,9 @@ final class S3Upload implements Upload {
     private static final int MIN_PART_BYTES = 5 << 20;
     private static final int PARTS_PER_DOUBLING = 1_250;
 
+    /** Enough for 78 GiB. Larger parts would not fit into a small heap. */
+    private static final int EQUAL_PART_BYTES = 8 << 20;
+
     private final S3Bucket bucket;
     private final String key;
     private final ByteArrayOutputStream part = new ByteArrayOutputStream();
@@ -35,8 +38,8 @@ final class S3Upload implements Upload {
     }
 
     /** S3 requires 5 MiB. The total is not known in advance, so the parts grow, and 10,000 of them hold over 1 TiB. */
-    static int partBytes(int partsBefore) {
-        return MIN_PART_BYTES << (partsBefore / PARTS_PER_DOUBLING);
+    static int partBytes(int partsBefore, boolean mustBeEqual) {
+        return mustBeEqual ? EQUAL_PART_BYTES : MIN_PART_BYTES << (partsBefore / PARTS_PER_DOUBLING);
     }
 
     @Override
@@ -56,10 +59,10 @@ final class S3Upload implements Upload {
 
     private void append(byte[] bytes, int offset, int length) throws IOException {
         for (int done = 0; done < length; ) {
-            if (part.size() == partBytes(partTags.size())) {
+            if (part.size() == partBytes(partTags.size(), bucket.needsEqualParts())) {
                 sendPart();
             }
-            int fitting = Math.min(length - done, partBytes(partTags.size()) - part.size());
+            int fitting = Math.min(length - done, partBytes(partTags.size(), bucket.needsEqualParts()) - part.size());
             part.write(bytes, offset + done, fitting);
             done += fitting;
         }

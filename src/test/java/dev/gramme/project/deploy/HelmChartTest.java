@@ -61,6 +61,14 @@ class HelmChartTest {
     }
 
     @Test
+    void a_scheduled_backup_has_a_time_limit_only_if_one_is_set() throws Exception {
+        String job = "--show-only templates/backup.yaml --set backup.to=s3://backups/shop";
+
+        assertThat(render(job)).doesNotContain("activeDeadlineSeconds");
+        assertThat(render(job + ",backup.deadlineSeconds=21600")).contains("activeDeadlineSeconds: 21600");
+    }
+
+    @Test
     void cert_manager_is_asked_for_a_node_certificate_with_the_names_of_the_namespace() throws Exception {
         Map<String, Node> objects = objects("--namespace shop --set tls.certManager.issuerRef.name=ours");
         Node request = objects.get("Certificate/gramme").at("spec");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.tls.Issuer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -82,9 +83,14 @@ class AwsTransportTest {
                 ServerSocket store = listen()) {
             Future<List<String>> served = answer(proxy, "HTTP/1.1 502 No\r\nContent-Length: 0\r\n\r\n");
             String address = "127.0.0.1:" + store.getLocalPort();
+            Thread.startVirtualThread(new FutureTask<>(() -> {
+                while (true) {
+                    store.accept().close();
+                }
+            }));
             assertThatThrownBy(() -> put(
                             Map.of("HTTPS_PROXY", "127.0.0.1:" + proxy.getLocalPort()), "https://" + address, 30_000))
-                    .hasMessageContainingAll("502", "HTTPS_PROXY");
+                    .hasMessageContainingAll("502", "HTTPS_PROXY", "without the proxy");
             assertThat(served.get().getFirst()).startsWith("CONNECT " + address);
         }
     }
@@ -106,5 +112,29 @@ class AwsTransportTest {
                 .hasMessageNotContaining("secret");
         assertThatThrownBy(new AwsSettings(Map.of("AWS_CA_BUNDLE", directory + "/none"))::transport)
                 .hasMessageContaining("AWS_CA_BUNDLE");
+    }
+
+    @Test
+    void a_store_that_the_proxy_refuses_is_reached_directly(@TempDir Path directory) throws Exception {
+        Path authority = directory.resolve("ca.crt");
+        try (ServerSocket proxy = listen();
+                ServerSocket store = new Issuer()
+                        .server(authority)
+                        .getServerSocketFactory()
+                        .createServerSocket(0, 1, proxy.getInetAddress())) {
+            Future<List<String>> refused = answer(proxy, "HTTP/1.1 403 No\r\nContent-Length: 0\r\n\r\n");
+            Future<List<String>> served =
+                    answer(store, "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 2\r\n\r\nok");
+            Map<String, String> environment = Map.of(
+                    "HTTPS_PROXY",
+                    "me:secret@127.0.0.1:" + proxy.getLocalPort(),
+                    "AWS_CA_BUNDLE",
+                    authority.toString());
+
+            assertThat(put(environment, "https://127.0.0.1:" + store.getLocalPort(), 30_000))
+                    .hasContent("ok");
+            assertThat(refused.get().getFirst()).startsWith("CONNECT");
+            assertThat(served.get()).noneMatch(header -> header.startsWith("Proxy-"));
+        }
     }
 }

@@ -25,6 +25,10 @@ public final class MemoryLocation implements Location {
 
     public final LongAdder bytesRead = new LongAdder();
     public final LongAdder bytesWritten = new LongAdder();
+
+    /** Stands for GET and HEAD. */
+    public final LongAdder reads = new LongAdder();
+
     /** After so many, all writes and deletes fail. */
     public final AtomicInteger changesLeft = new AtomicInteger(Integer.MAX_VALUE);
 
@@ -59,6 +63,7 @@ public final class MemoryLocation implements Location {
 
     @Override
     public byte[] read(String name, long offset, int length) throws IOException {
+        reads.increment();
         byte[] content = content(name);
         byte[] part = Arrays.copyOfRange(
                 content, (int) Math.min(offset, content.length), (int) Math.min(offset + length, content.length));
@@ -73,6 +78,11 @@ public final class MemoryLocation implements Location {
 
     @Override
     public Location.Entry find(String name) {
+        reads.increment();
+        return entry(name);
+    }
+
+    private Location.Entry entry(String name) {
         return files.get(name) instanceof File file
                 ? new Location.Entry(name.substring(name.indexOf('/') + 1), file.content.size(), file.modified)
                 : null;
@@ -82,7 +92,7 @@ public final class MemoryLocation implements Location {
     public List<Location.Entry> list(String folder) {
         return files.keySet().stream()
                 .filter(name -> name.startsWith(folder) && name.indexOf('/', folder.length()) < 0)
-                .map(this::find)
+                .map(this::entry)
                 .filter(Objects::nonNull)
                 .toList();
     }
@@ -99,7 +109,8 @@ public final class MemoryLocation implements Location {
             @Override
             public void commit() throws IOException {
                 change();
-                bytesWritten.add(out.size());
+                // A file that replaces another takes only the difference.
+                bytesWritten.add(out.size() - (files.get(name) instanceof File old ? old.content.size() : 0));
                 files.put(name, new File(Bytes.of(out.toByteArray()), clock.instant()));
             }
 

@@ -8,6 +8,10 @@ import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.SocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -129,7 +133,7 @@ class S3ProtocolTest {
         answer(403, "<Error><Code>AccessDenied</Code></Error>");
         answer(200, "");
         try (Upload upload = location().create("f")) {
-            upload.out().write(new byte[S3Upload.partBytes(0) + 1]);
+            upload.out().write(new byte[S3Upload.partBytes(0, false) + 1]);
             assertThatThrownBy(upload::commit).hasMessageContainingAll("s3://backups/shop/f", "AccessDenied");
         }
         assertThat(requests.getLast()).startsWith("DELETE /backups/shop/f?uploadId=u");
@@ -138,7 +142,7 @@ class S3ProtocolTest {
     @Test
     void the_parts_are_large_enough_for_s3_and_hold_a_tebibyte() {
         LongSummaryStatistics sizes = IntStream.range(0, S3Upload.MAX_PARTS)
-                .mapToLong(S3Upload::partBytes)
+                .mapToLong(part -> S3Upload.partBytes(part, false))
                 .summaryStatistics();
         assertThat(sizes.getMin()).isEqualTo(5 << 20);
         assertThat(sizes.getSum()).isGreaterThan(1L << 40);
@@ -213,5 +217,44 @@ class S3ProtocolTest {
         answer(200, "session", "its-role", JSON);
         assertThat(credentials().get().accessKey()).isEqualTo("machine");
         assertThat(requests.getLast()).contains("/its-role", "session");
+    }
+
+    @Test
+    void the_parts_for_r2_are_equal() throws IOException {
+        S3Bucket r2 =
+                new S3Bucket("shop", "https://account.eu.r2.cloudflarestorage.com:443", new AwsSettings(environment));
+
+        assertThat(IntStream.range(0, S3Upload.MAX_PARTS)
+                        .map(part -> S3Upload.partBytes(part, r2.needsEqualParts()))
+                        .distinct())
+                .containsExactly(8 << 20);
+    }
+
+    /** The server is also the JVM's proxy, so that the name need not resolve. */
+    @Test
+    void an_endpoint_may_have_an_underscore() throws IOException {
+        environment.put("AWS_ENDPOINT_URL", "http://shop_store_1.test:9000");
+        answer(200, "");
+        answers.add(new Answer(206, "c", 2));
+        answer(206, "cde");
+        mayBreak.release();
+        ProxySelector before = ProxySelector.getDefault();
+        ProxySelector.setDefault(new ProxySelector() {
+            @Override
+            public List<Proxy> select(URI uri) {
+                return (uri.toString().contains("shop_store") ? ProxySelector.of(server.getAddress()) : before)
+                        .select(uri);
+            }
+
+            @Override
+            public void connectFailed(URI uri, SocketAddress address, IOException failure) {}
+        });
+        try {
+            location().touch("f");
+            assertThat(location().read("f", 2, 3)).asString().isEqualTo("cde");
+        } finally {
+            ProxySelector.setDefault(before);
+        }
+        assertThat(requests).hasSize(3).allMatch(request -> request.contains("Host=[shop_store_1.test:9000]"));
     }
 }
