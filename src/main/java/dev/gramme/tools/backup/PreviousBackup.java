@@ -7,6 +7,7 @@ import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.Workers;
 import dev.gramme.tools.backup.chain.BlockReader;
 import dev.gramme.tools.backup.chain.Chain;
+import dev.gramme.tools.backup.chain.ChainCache;
 import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.DamageException;
@@ -14,6 +15,7 @@ import dev.gramme.tools.location.Location;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -61,6 +63,9 @@ final class PreviousBackup {
     /** When the last backup ended. A file that was modified later is verified before it is reused. */
     private final Instant written;
 
+    /** In S3, the files from before {@link #written}. A listing needs one request for a thousand files. */
+    private final Set<String> untouched = new HashSet<>();
+
     private final Instant now;
     /** Whether this is the first backup of the current hour. */
     private final boolean isNewTurn;
@@ -86,6 +91,11 @@ final class PreviousBackup {
                 .map(Location.Entry::name)
                 .filter(name -> name.matches("p[0-9]{4,}(-after-.*)?"))
                 .forEach(summaries::add);
+        if (archive.location().isRemote() && !entries.isEmpty()) {
+            archive.location().list(DataFiles.FOLDER).stream()
+                    .filter(file -> file.modified().isBefore(written))
+                    .forEach(file -> untouched.add(file.name()));
+        }
     }
 
     private static long hourOf(Instant time) {
@@ -98,7 +108,7 @@ final class PreviousBackup {
             return new Base(null, Chain.empty(blocks), 0);
         }
         try {
-            Chain whole = Chain.open(blocks, entry);
+            Chain whole = ChainCache.open(archive, blocks, entry);
             List<ChainPolicy.Link> sound =
                     whole.first(soundFiles(whole, partition)).links();
             ChainPolicy.Next next = ChainPolicy.next(sound);
@@ -148,6 +158,9 @@ final class PreviousBackup {
     }
 
     private boolean isUntouched(String name) throws IOException {
+        if (archive.location().isRemote()) {
+            return untouched.contains(name);
+        }
         return archive.location().find(DataFiles.FOLDER + name) instanceof Location.Entry found
                 && found.modified().isBefore(written);
     }

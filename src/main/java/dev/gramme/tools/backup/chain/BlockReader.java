@@ -1,6 +1,7 @@
 package dev.gramme.tools.backup.chain;
 
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.backup.chain.TableOfContents.Block;
 import dev.gramme.tools.location.Archive;
@@ -14,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Reads blocks, and verifies their checksums. It marks each file that it finds damaged. Thread-safe. */
@@ -33,11 +35,22 @@ public final class BlockReader implements Closeable {
 
     private final Archive archive;
     private final DamageMarks marks;
+    private final Map<String, Bytes> copies;
     private final DownloadCache cache = new DownloadCache();
 
     public BlockReader(Archive archive) throws IOException {
+        this(archive, new DamageMarks(archive.location()), Map.of());
+    }
+
+    private BlockReader(Archive archive, DamageMarks marks, Map<String, Bytes> copies) {
         this.archive = archive;
-        this.marks = new DamageMarks(archive.location());
+        this.marks = marks;
+        this.copies = copies;
+    }
+
+    /** Returns a reader whose {@link #readWithParity} prefers the blocks of a {@link ChainCache}, by their places. */
+    BlockReader withCopies(Map<String, Bytes> byPlace) {
+        return new BlockReader(archive, marks, byPlace);
     }
 
     public DamageMarks marks() {
@@ -57,7 +70,7 @@ public final class BlockReader implements Closeable {
      * @throws IOException if the storage fails
      */
     List<DamageException> read(List<Block> blocks, Receiver receiver) throws IOException {
-        return read(blocks, receiver, (block, stored, error) -> {
+        return read(blocks, Map.of(), receiver, (block, stored, error) -> {
             throw error;
         });
     }
@@ -76,20 +89,21 @@ public final class BlockReader implements Closeable {
                     .orElseThrow(() -> error);
         };
         List<DamageException> lost =
-                read(blocks, (block, stored) -> receiver.block(block, Parity.strip(stored)), byParity);
+                read(blocks, copies, (block, stored) -> receiver.block(block, Parity.strip(stored)), byParity);
         if (!lost.isEmpty()) {
             throw lost.getFirst();
         }
         return repaired;
     }
 
-    private List<DamageException> read(List<Block> blocks, Receiver receiver, Repair repair) throws IOException {
+    private List<DamageException> read(List<Block> blocks, Map<String, Bytes> known, Receiver receiver, Repair repair)
+            throws IOException {
         List<DamageException> damage = new ArrayList<>();
         ByteBuffer fetched = ByteBuffer.allocate(0);
         for (int i = 0; i < blocks.size(); i++) {
             Block block = blocks.get(i);
             try {
-                byte[] stored = fetched.hasRemaining() ? null : cache.get(block);
+                byte[] stored = fetched.hasRemaining() ? null : cached(block, known);
                 if (stored == null) {
                     fetched = fetched.hasRemaining() ? fetched : ByteBuffer.wrap(fetch(blocks, i));
                     stored = new byte[Math.min(block.size(), fetched.remaining())];
@@ -110,6 +124,12 @@ public final class BlockReader implements Closeable {
             }
         }
         return damage;
+    }
+
+    private byte @Nullable [] cached(Block block, Map<String, Bytes> known) throws IOException {
+        return known.get(block.place()) instanceof Bytes copy && block.matches(copy.array())
+                ? copy.array()
+                : cache.get(block);
     }
 
     /** Fetches a block, and in a download also those that follow it without a gap. */

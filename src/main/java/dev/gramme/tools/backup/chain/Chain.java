@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The files of one partition in a backup, the full copy first. Only their tables of contents are in memory. */
@@ -73,6 +74,14 @@ public final class Chain {
         return files.stream().map(TableOfContents::link).toList();
     }
 
+    /** Returns the blocks that {@link #open} and {@link #index} read. */
+    List<Block> tablesAndIndex() {
+        return Stream.concat(
+                        files.stream().map(TableOfContents::self),
+                        files.stream().flatMap(file -> file.index().stream()).map(TableOfContents.Part::block))
+                .toList();
+    }
+
     long storedBytes() {
         return files.stream().mapToLong(file -> file.self().end()).sum();
     }
@@ -104,23 +113,25 @@ public final class Chain {
 
     /** Whether all checksums of one file hold. */
     public boolean isIntact(int file) throws IOException {
-        return isIntact(files.get(file).pages(), bucket -> true)
-                && isIntact(files.get(file).index(), bucket -> true);
+        TableOfContents table = files.get(file);
+        List<Block> all = new ArrayList<>(TableOfContents.blocksOf(table.pages(), bucket -> true));
+        all.addAll(TableOfContents.blocksOf(table.index(), bucket -> true));
+        all.add(table.self());
+        return isIntact(all);
     }
 
     /** Whether the checksums of the pages of some buckets hold. It decodes nothing. */
     public boolean hasIntactPages(Predicate<String> buckets) throws IOException {
         for (TableOfContents file : files) {
-            if (!isIntact(file.pages(), buckets)) {
+            if (!isIntact(TableOfContents.blocksOf(file.pages(), buckets))) {
                 return false;
             }
         }
         return true;
     }
 
-    private boolean isIntact(List<TableOfContents.Part> parts, Predicate<String> buckets) throws IOException {
-        return blocks.read(TableOfContents.blocksOf(parts, buckets), (block, stored) -> {})
-                .isEmpty();
+    private boolean isIntact(List<Block> ofOneFile) throws IOException {
+        return blocks.read(ofOneFile, (block, stored) -> {}).isEmpty();
     }
 
     /**

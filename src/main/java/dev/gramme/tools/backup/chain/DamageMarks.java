@@ -2,9 +2,11 @@ package dev.gramme.tools.backup.chain;
 
 import dev.gramme.tools.location.Location;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /**
  * An empty file for each data file that was found damaged. The command that finds the damage leaves the mark, and later
@@ -23,6 +25,14 @@ public final class DamageMarks {
 
     public Set<String> files() {
         return Collections.unmodifiableSet(files);
+    }
+
+    /** Returns the files that had been marked at this time, by the clock of the storage. */
+    public Set<String> markedBy(Instant time) throws IOException {
+        return location.list(FOLDER).stream()
+                .filter(mark -> !mark.modified().isAfter(time))
+                .map(Location.Entry::name)
+                .collect(Collectors.toSet());
     }
 
     public void add(String file) {
