@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param duringTransactions whether the backup may hold a part of a transaction
  * @param kept absent if the backup was only checked, or if no member can report kept keys
  * @param accessKeys absent without {@code --access-keys}
+ * @param partitions the lost partitions, if only these were restored
+ * @param damagedBackups the other backups in which a check of the whole location has found damage
  */
 @RegisterForReflection
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -24,7 +26,13 @@ public record RestoreResult(
         boolean duringTransactions,
         @Nullable Kept kept,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Lost> lost,
-        @Nullable RestoredKeys accessKeys) {
+        @Nullable RestoredKeys accessKeys,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> partitions,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> damagedBackups) {
+    public RestoreResult withDamagedBackups(List<String> names) {
+        return new RestoreResult(
+                backup, records, bytes, cluster, duringTransactions, kept, lost, accessKeys, partitions, names);
+    }
 
     /**
      * The loss that damage has caused in one partition of the backup.

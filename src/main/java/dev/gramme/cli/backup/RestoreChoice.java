@@ -50,6 +50,13 @@ final class RestoreChoice {
     @Option(names = "--skip", paramLabel = "NAME", description = "Skip this bucket or table. Can be repeated.")
     private List<String> skipped = new ArrayList<>();
 
+    @Option(
+            names = "--lost",
+            description =
+                    "Restore only the partitions that 'gramme accept-loss' lists as lost. That is the default if the"
+                            + " backup is too old for the others.")
+    private boolean onlyLost;
+
     private final long beganMillis = System.currentTimeMillis();
 
     /** Returns what is wrong with the flags; empty if nothing is. */
@@ -62,6 +69,9 @@ final class RestoreChoice {
                         .count()
                 > 1) {
             return "give only one of --bucket, --table and --skip";
+        }
+        if (newName != null && onlyLost) {
+            return "give --as or --lost, not both";
         }
         if (newName != null && bucket == null && table == null) {
             return "--as requires --bucket or --table";
@@ -101,7 +111,16 @@ final class RestoreChoice {
 
     /** Whether a flag is given that does not apply to quarantined files. */
     boolean needsBackup() {
-        return name != null || at != null || newName != null;
+        return name != null || at != null || newName != null || onlyLost;
+    }
+
+    boolean onlyLost() {
+        return onlyLost;
+    }
+
+    /** Whether a flag names one backup, or a part of one. */
+    boolean isNarrowed() {
+        return needsBackup() || bucket != null || table != null;
     }
 
     RestoreScope scope() {

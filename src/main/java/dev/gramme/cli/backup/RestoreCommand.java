@@ -12,6 +12,7 @@ import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.runtime.QuarantinedFile;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.backup.KeptKeys;
+import dev.gramme.tools.backup.LocationCheck;
 import dev.gramme.tools.backup.Manifest;
 import dev.gramme.tools.backup.QuarantineMerge;
 import dev.gramme.tools.backup.ReaderMark;
@@ -20,6 +21,7 @@ import dev.gramme.tools.backup.RestoreScope;
 import dev.gramme.tools.backup.RestoreTarget;
 import dev.gramme.tools.backup.StoredBackup;
 import dev.gramme.tools.location.Address;
+import dev.gramme.tools.location.Archive;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -74,7 +76,10 @@ public final class RestoreCommand extends ClientCommand {
     @Mixin
     private ArchiveFlags archiveFlags = new ArchiveFlags();
 
-    @Option(names = "--verify-only", description = "Only check the backup's files, without contacting the cluster.")
+    @Option(
+            names = "--verify-only",
+            description = "Only check the files of all backups, or of the one that you choose, without contacting the"
+                    + " cluster.")
     private boolean verifyOnly;
 
     @Option(
@@ -125,17 +130,19 @@ public final class RestoreCommand extends ClientCommand {
                 "--concurrency must be from 1 to " + MAX_CONCURRENCY + ", and --give-up at least 0");
         require(choice.conflict().isEmpty(), choice.conflict());
         require((from == null) != (quarantined == null), "give either --from or --quarantined");
+        require(!(verifyOnly && choice.onlyLost()), "give --verify-only or --lost, not both");
         if (quarantined != null) {
             return merge(quarantined);
         }
-        StoredBackup backup = choice.open(archiveFlags.open(Objects.requireNonNull(from)), output.remarks());
+        Archive archive = archiveFlags.open(Objects.requireNonNull(from));
+        StoredBackup backup = choice.open(archive, output.remarks());
         try (ReaderMark mark = backup.markAsRead();
                 Closeable cache = verifyOnly ? null : backup.cacheDownloads()) {
-            return verifyAndRestore(backup);
+            return verifyAndRestore(archive, backup);
         }
     }
 
-    private int verifyAndRestore(StoredBackup backup) throws IOException, InterruptedException {
+    private int verifyAndRestore(Archive archive, StoredBackup backup) throws IOException, InterruptedException {
         Manifest manifest = backup.manifest();
         ProgressLine line = new ProgressLine();
         BackupContents contents = backup.verify(choice.scope(), /* isThorough= */ verifyOnly);
@@ -149,11 +156,21 @@ public final class RestoreCommand extends ClientCommand {
         String flaw = backup.losses().isEmpty() ? "incomplete" : "damaged";
         if (verifyOnly) {
             boolean isSound = manifest.isComplete() && backup.losses().isEmpty();
+            LocationCheck.Result others =
+                    choice.isNarrowed() ? LocationCheck.Result.NONE : new LocationCheck(archive).allBut(manifest);
             output.print(
-                    RestoreRun.result(backup, contents, /* cluster= */ null, /* kept= */ null, /* accessKeys= */ null),
+                    RestoreRun.result(
+                                    backup,
+                                    contents,
+                                    /* cluster= */ null,
+                                    /* kept= */ null,
+                                    /* accessKeys= */ null,
+                                    List.of())
+                            .withDamagedBackups(others.damaged()),
                     "backup " + manifest.name() + " is " + (isSound ? "undamaged" : flaw) + ": "
-                            + Units.count(manifest.keyCount(), "record") + ", " + Units.bytes(manifest.bytes()) + "\n");
-            return isSound ? ExitStatus.OK : ExitStatus.FAILED;
+                            + Units.count(manifest.keyCount(), "record") + ", " + Units.bytes(manifest.bytes()) + "\n"
+                            + others.describe());
+            return isSound && !others.hasNewDamage() ? ExitStatus.OK : ExitStatus.FAILED;
         }
         boolean lacksData = !manifest.isComplete() || lostRecords(backup.losses()) > 0;
         if (lacksData && !partial) {
@@ -217,21 +234,27 @@ public final class RestoreCommand extends ClientCommand {
         output.print(
                 outcome.result(),
                 "restored "
-                        + (scope.part().isEmpty()
-                                ? Units.count(
-                                        manifest.keyCount()
-                                                - lostRecords(outcome.result().lost()),
-                                        "record")
-                                : scope.part())
+                        + restoredPart(outcome.result())
                         + " of backup " + manifest.name() + (scope.newName() == null ? "" : " as " + scope.newName())
                         + " into cluster " + outcome.result().cluster() + "\n"
-                        + describe(outcome.result().accessKeys()) + KeptKeys.describe(keptKeys, "backup"));
+                        + describe(outcome.result().accessKeys()) + KeptKeys.describe(keptKeys, "backup")
+                        + (outcome.result().partitions().isEmpty()
+                                ? ""
+                                : "Once you have restored all you can, run 'gramme accept-loss --yes'\n"));
+    }
+
+    private String restoredPart(RestoreResult result) {
+        String part = choice.scope().part();
+        if (!result.partitions().isEmpty()) {
+            return (part.isEmpty() ? "" : part + " in ") + "the lost partitions " + result.partitions();
+        }
+        return part.isEmpty() ? Units.count(result.records() - lostRecords(result.lost()), "record") : part;
     }
 
     private int merge(Path path) throws IOException, InterruptedException {
         require(
                 !verifyOnly && !accessKeys && !partial && !choice.needsBackup(),
-                "--access-keys, --partial, --verify-only, --backup, --at and --as require --from");
+                "--access-keys, --partial, --verify-only, --backup, --at, --as and --lost require --from");
         List<Path> files = QuarantinedFile.at(path);
         // In a container, the data directory may be the only writable place.
         Path directory =
@@ -249,6 +272,11 @@ public final class RestoreCommand extends ClientCommand {
 
     private RestoreRun.Settings settings() {
         return new RestoreRun.Settings(
-                choice.scope(), returnDeleted, accessKeys, concurrency, Duration.ofSeconds(giveUpSeconds));
+                choice.scope(),
+                choice.onlyLost(),
+                returnDeleted,
+                accessKeys,
+                concurrency,
+                Duration.ofSeconds(giveUpSeconds));
     }
 }

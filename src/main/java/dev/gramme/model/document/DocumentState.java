@@ -382,6 +382,16 @@ public final class DocumentState {
         return false;
     }
 
+    /** Returns the dots of the changes that a document remembers from after a hybrid logical time. */
+    public static Stream<Dot> changesAfter(Version version, long time) {
+        Document document = isDocument(version) ? documentOf(version) : Document.EMPTY;
+        return Stream.concat(
+                        document.parts().stream().map(Part::written),
+                        document.changes().groups().stream().map(group -> new Stamp(group.dot(0), group.time())))
+                .filter(stamp -> stamp.time() > time)
+                .map(Stamp::dot);
+    }
+
     private static boolean isDocument(Version version) {
         return version.content().isOfDocument();
     }

@@ -1,26 +1,24 @@
 package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.ClusterSetup;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.text.Units;
-import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.model.version.Version;
 import dev.gramme.protocol.backup.restore.Retention;
+import dev.gramme.protocol.backup.restore.Succession;
 import dev.gramme.tools.location.Archive;
-import dev.gramme.tools.location.DamageException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the backup to read. Unless the user names one, it takes only a complete backup of the whole cluster, and
- * refuses to guess if that seems to have been made after a loss of data.
+ * refuses to guess if that seems to have been made after a loss of data, or if two clusters share the location.
  */
 public final class BackupChoice {
     /** The storage's clock may be ahead by this much. */
@@ -101,6 +99,7 @@ public final class BackupChoice {
     private StoredBackup unlessAfterLoss(Manifest manifest) throws IOException, InterruptedException {
         StoredBackup backup = new StoredBackup(archive, manifest);
         Retention.Backup chosen = manifest.describe(true);
+        Map<String, Retention.Backup> lastOfOthers = new TreeMap<>();
         for (Retention.Backup earlier : history.predecessors(manifest)) {
             if (earlier.size().hasCollapsedTo(chosen.size())) {
                 throw refusal(
@@ -110,33 +109,48 @@ public final class BackupChoice {
                         each -> each.size().hasCollapsedTo(chosen.size()));
             }
             if (earlier.isOfOtherClusterThan(chosen) && earlier.size().states() > 0) {
-                if (!hasRestored(backup, earlier)) {
-                    throw refusal(
-                            manifest,
-                            earlier,
-                            "is of a new cluster, into which the earlier backups were not restored completely",
-                            each -> Objects.equals(each.clusterId(), earlier.clusterId()));
-                }
-                System.err.println("gramme: using backup " + chosen.name()
-                        + ", of the cluster that has replaced that of " + earlier.name());
+                lastOfOthers.put(String.valueOf(earlier.clusterId()), earlier);
             }
+        }
+        for (Retention.Backup other : lastOfOthers.values()) {
+            requireReplaced(backup, other);
         }
         return backup;
     }
 
-    /** A schedule may run during a restore, so the restore must have ended before the backup began. */
-    private static boolean hasRestored(StoredBackup backup, Retention.Backup earlier) throws IOException {
-        Map<Key, List<Version>> marks = new HashMap<>();
-        try {
-            backup.readValues(FirstRestoreMark.BUCKET, marks::put, share -> {});
-        } catch (DamageException reportedByTheRestore) {
-            // Without the mark, the user chooses.
+    private void requireReplaced(StoredBackup backup, Retention.Backup other) throws IOException, InterruptedException {
+        Retention.Backup chosen = backup.manifest().describe(true);
+        // Each manifest names the last backup of every other cluster, so these two reveal clusters that take turns.
+        List<Retention.Backup> known = new ArrayList<>();
+        for (String name : List.of(other.name(), names.getLast())) {
+            if (history.read(name) instanceof Manifest manifest) {
+                known.add(manifest.describe(true));
+                known.addAll(history.predecessors(manifest));
+            }
         }
-        String source = FirstRestoreMark.nameOf(backup.manifest().cluster(), earlier.clusterId());
-        Key completion = Key.of(FirstRestoreMark.BUCKET, FirstRestoreMark.nameOfCompletion(source));
-        long beganMillis = Instant.parse(backup.manifest().content().began()).toEpochMilli();
-        return marks.getOrDefault(completion, List.of()).stream()
-                .anyMatch(mark -> HybridLogicalClock.millis(mark.time()) <= beganMillis);
+        switch (Succession.of(chosen, other, known, FirstRestoreMark.restoresIn(backup, other))) {
+            case REPLACED ->
+                System.err.println("gramme: using backup " + chosen.name()
+                        + ", of the cluster that has replaced that of " + other.name());
+            case NOT_RESTORED ->
+                throw refusal(
+                        backup.manifest(),
+                        other,
+                        "is of a new cluster, into which the earlier backups were not restored completely",
+                        each -> Objects.equals(each.clusterId(), other.clusterId()));
+            case CONCURRENT ->
+                throw new IOException(archive
+                        + " has backups of two clusters that ran at the same time, such as production and a drill."
+                        + " Choose one (" + SEE_ALL + "), and give each cluster its own location:" + option(other)
+                        + option(chosen));
+        }
+    }
+
+    private String option(Retention.Backup backup) throws IOException {
+        Manifest first = history.newest(
+                names.reversed(), each -> Objects.equals(each.content().clusterId(), backup.clusterId()));
+        return "\n  --backup " + backup.name() + "  is of cluster " + backup.clusterId()
+                + (first == null ? "" : ", whose oldest backup is " + first.name());
     }
 
     private IOException refusal(

@@ -1,15 +1,24 @@
 package dev.gramme.tools.backup;
 
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.backup.restore.Retention;
+import dev.gramme.protocol.backup.restore.Succession;
+import dev.gramme.tools.location.DamageException;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
+import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +62,10 @@ final class FirstRestoreMark {
         return source + ", complete";
     }
 
+    private static String nameOfCompletion(String source, String backup) {
+        return nameOfCompletion(source) + ", " + backup;
+    }
+
     /** Returns the source of a cluster's backups. Those of older versions have no id. */
     static String nameOf(String cluster, @Nullable String clusterId) {
         return clusterId == null ? cluster : cluster + ", " + clusterId;
@@ -84,9 +97,43 @@ final class FirstRestoreMark {
         return null;
     }
 
-    /** Lets a {@link BackupChoice} take the target's later backups for successors of the source's. */
-    void recordCompletion() {
-        HttpResponse<byte[]> written = create(nameOfCompletion(source), "had been restored completely");
+    /** Reads the marks in a backup. A schedule may run during a restore, so only those from before it began count. */
+    static Succession.@Nullable Restores restoresIn(StoredBackup backup, Retention.Backup earlier) throws IOException {
+        Map<String, Instant> marks = new HashMap<>();
+        try {
+            backup.readValues(
+                    BUCKET, (key, versions) -> marks.put(key.name().text(), firstTime(versions)), share -> {});
+        } catch (DamageException reportedByTheRestore) {
+            // Without the mark, the user chooses.
+        }
+        marks.values().removeIf(Instant.parse(backup.manifest().content().began())::isBefore);
+        String source = nameOf(backup.manifest().cluster(), earlier.clusterId());
+        return marks.get(nameOfCompletion(source)) instanceof Instant completed
+                ? new Succession.Restores(
+                        marks.getOrDefault(source, completed),
+                        marks.containsKey(nameOfCompletion(source, earlier.name())))
+                : null;
+    }
+
+    private static Instant firstTime(List<Version> versions) {
+        return Instant.ofEpochMilli(HybridLogicalClock.millis(
+                versions.stream().mapToLong(Version::time).min().orElseThrow()));
+    }
+
+    /**
+     * Lets a {@link BackupChoice} take the target's later backups for successors of the source's.
+     *
+     * @param laterBackup the restored backup if it may be from after the first restore, as in a migration
+     */
+    void recordCompletion(@Nullable String laterBackup) {
+        createCompletion(nameOfCompletion(source));
+        if (laterBackup != null) {
+            createCompletion(nameOfCompletion(source, laterBackup));
+        }
+    }
+
+    private void createCompletion(String name) {
+        HttpResponse<byte[]> written = create(name, "had been restored completely");
         if (!exists(written)) {
             System.err.println(
                     "gramme: warning: can't record that the restore is complete, so a later one may ask for --backup: "

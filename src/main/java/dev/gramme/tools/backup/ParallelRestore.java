@@ -2,6 +2,7 @@ package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.model.text.Units;
+import dev.gramme.protocol.backup.restore.PartitionChoice;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.protocol.codec.BackupPage;
@@ -43,8 +44,10 @@ final class ParallelRestore {
     private final LongAdder bytes = new LongAdder();
     private final long startNanos = System.nanoTime();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
-    /** The states in the files that an interrupted run has sent already. */
+    /** The states in the files that are left out, or that an interrupted run has sent already. */
     private long keysBefore;
+
+    private PartitionChoice choice = new PartitionChoice.All();
 
     /** @param progress null to send all files, and to save no progress */
     ParallelRestore(
@@ -85,12 +88,17 @@ final class ParallelRestore {
         return progress != null && progress.isDone(file.file());
     }
 
+    ParallelRestore limitTo(PartitionChoice partitions) {
+        choice = partitions;
+        return this;
+    }
+
     /** Runs the restore, and returns the error that stopped it, or null. */
     @Nullable
     String run(int concurrency, Runnable show) throws InterruptedException {
         Queue<BackupManifest.File> waiting = new ConcurrentLinkedQueue<>();
         for (BackupManifest.File file : manifest.files()) {
-            if (isDone(file)) {
+            if (isDone(file) || !choice.includes(file.partition())) {
                 keysBefore += file.keysInAll();
             } else {
                 waiting.add(file);

@@ -27,6 +27,9 @@ final class Receivers {
     /** Nodes that know this format of pages also agree on restored strong keys, and read restored states back. */
     private static final int FORMAT_WITH_READ_BACK = 4;
 
+    /** Nodes that know this one also keep the writes that were made after all disks went back to snapshots. */
+    private static final int FORMAT_WITH_REUSED_DOTS = 6;
+
     private final RestClient nodes;
     /** The members that have answered, by URL. */
     private final Map<String, BackupOverview> members = new LinkedHashMap<>();
@@ -39,7 +42,9 @@ final class Receivers {
         this.nodes = nodes;
         members.putAll(answers);
         this.newest = new LinkedHashMap<>(answers);
-        if (reportKeptKeys()) {
+        if (answers.values().stream().anyMatch(member -> member.format() >= FORMAT_WITH_REUSED_DOTS)) {
+            newest.values().removeIf(member -> member.format() < FORMAT_WITH_REUSED_DOTS);
+        } else if (reportKeptKeys()) {
             newest.values().removeIf(member -> !member.keptKeys());
         } else if (canReadBack()) {
             newest.values().removeIf(member -> !readsBack(member));

@@ -10,6 +10,7 @@ import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.restore.BackupContents;
+import dev.gramme.protocol.backup.restore.PartitionChoice;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.protocol.core.PurgeFences;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Compare the backup's buckets and tables with the cluster's ({@link RestorePlan}), and stop if they conflict.
- *   <li>Stop if the backup could bring back values whose tombstones the cluster has purged since.
+ *   <li>Stop if the backup could bring back values whose tombstones the cluster has purged since, or restore only
+ *       the lost partitions ({@link PartitionChoice}).
  *   <li>Set the properties of the buckets, and send the states that an interrupted run has not sent yet.
  *   <li>Wait until all hints are delivered, so that every owner has the states.
  *   <li>Read the states back, and report the keys that have kept another value ({@link KeptKeys}).
@@ -51,7 +53,12 @@ public final class RestoreRun {
      * @param giveUp how long to go on without progress
      */
     public record Settings(
-            RestoreScope scope, boolean returnDeleted, boolean accessKeys, int concurrency, Duration giveUp) {}
+            RestoreScope scope,
+            boolean onlyLost,
+            boolean returnDeleted,
+            boolean accessKeys,
+            int concurrency,
+            Duration giveUp) {}
 
     /**
      * @param keptKeys those that the members have reported; {@code result} omits them if the members can't report all
@@ -126,26 +133,31 @@ public final class RestoreRun {
                 kept,
                 settings.giveUp(),
                 file -> new RestoreOptions(fences.apply(file), !isInPlace, /* isCheck= */ false));
-        // Step 2: the partitions whose files are older than a purge of tombstones.
-        List<Integer> outdated = writes.outdated();
-        if (!outdated.isEmpty()) {
-            throw new FailedException(describeOutdated(outdated, firstRestore, progress.files() > 0));
-        }
+        PartitionChoice choice = choosePartitions(writes.outdated(), firstRestore, progress.files() > 0);
         warnings().forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
         for (BucketProperties change : plan.changes()) {
             target.set(change, isCopy || contents.declares(change.bucket()), settings.giveUp());
         }
-        String failure = write(writes, progress);
+        String failure = write(writes.limitTo(choice), progress);
         if (failure == null) {
-            failure = readBack(fences);
+            failure = readBack(choice, fences);
         }
         if (failure != null) {
             throw new FailedException(failure);
         }
+        return finish(choice, accessKeys, mark, /* isFirst= */ firstRestore == null);
+    }
+
+    private Outcome finish(PartitionChoice choice, @Nullable String accessKeys, FirstRestoreMark mark, boolean isFirst)
+            throws IOException, InterruptedException {
+        List<Integer> onlyLost = choice instanceof PartitionChoice.OnlyLost lost ? lost.partitions() : List.of();
         startStreams();
         RestoredKeys restoredKeys = accessKeys == null ? null : target.restoreAccessKeys(accessKeys, settings.giveUp());
-        if (!isInPlace && manifest.content().clusterId() != null && hasRestoredAll(restoredKeys)) {
-            mark.recordCompletion();
+        if (!isInPlace
+                && manifest.content().clusterId() != null
+                && onlyLost.isEmpty()
+                && hasRestoredAll(restoredKeys)) {
+            mark.recordCompletion(isFirst ? null : manifest.name());
         }
         RestoreResult.Kept keptKeys = kept.finish();
         return new Outcome(
@@ -154,8 +166,44 @@ public final class RestoreRun {
                         contents,
                         target.cluster(),
                         target.receivers().reportKeptKeys() ? keptKeys : null,
-                        restoredKeys),
+                        restoredKeys,
+                        onlyLost),
                 keptKeys);
+    }
+
+    private PartitionChoice choosePartitions(List<Integer> outdated, @Nullable Instant firstRestore, boolean begun)
+            throws FailedException {
+        List<Integer> lost = settings.onlyLost() || !outdated.isEmpty() ? lostPartitions() : List.of();
+        if (settings.onlyLost() && lost.isEmpty()) {
+            throw new FailedException("no partition of the backup is lost in cluster " + target.cluster()
+                    + ", so nothing was restored. Check that with 'gramme accept-loss', or restore without --lost");
+        }
+        PartitionChoice choice = PartitionChoice.of(outdated, lost, settings.onlyLost());
+        if (choice instanceof PartitionChoice.Outdated refused) {
+            throw new FailedException(describeOutdated(refused.partitions(), firstRestore, begun)
+                    + (lost.isEmpty() ? "" : ". With --lost, that affects only the lost partitions"));
+        }
+        if (!settings.onlyLost() && !outdated.isEmpty()) {
+            System.err.println("gramme: warning: restoring only the lost partitions, because the backup could bring"
+                    + " deleted values back to the others");
+        }
+        return choice;
+    }
+
+    private List<Integer> lostPartitions() throws FailedException {
+        String obstacle = "the cluster has another number of partitions than the backup, or a table was created again";
+        try {
+            if (manifest.partitions() == target.partitions() && !plan.movesKeys()) {
+                return target.lostPartitions();
+            }
+        } catch (RestClient.RequestFailedException e) {
+            System.err.println("gramme: warning: can't find out whether partitions are lost: " + e.getMessage());
+            obstacle = "a member has not reported its losses";
+        }
+        if (settings.onlyLost()) {
+            throw new FailedException("--lost can't be used, because " + obstacle + ". Nothing was restored");
+        }
+        return List.of();
     }
 
     private boolean hasRestoredAll(@Nullable RestoredKeys keys) {
@@ -261,7 +309,8 @@ public final class RestoreRun {
      * Lets the nodes read the states back. Then it plans again, to check that each bucket would still go where it was
      * sent: a table gets another bucket each time that it is created. Returns the error message, or null.
      */
-    private @Nullable String readBack(Function<BackupManifest.File, PurgeFence> fences) throws InterruptedException {
+    private @Nullable String readBack(PartitionChoice choice, Function<BackupManifest.File, PurgeFence> fences)
+            throws InterruptedException {
         String failure = null;
         if (target.receivers().canReadBack()) {
             ParallelRestore reads = new ParallelRestore(
@@ -272,7 +321,8 @@ public final class RestoreRun {
                     kept,
                     settings.giveUp(),
                     file -> new RestoreOptions(fences.apply(file), !isInPlace, /* isCheck= */ true));
-            failure = reads.run(settings.concurrency(), () -> line.show("reading back: " + reads.progress()));
+            failure = reads.limitTo(choice)
+                    .run(settings.concurrency(), () -> line.show("reading back: " + reads.progress()));
             line.end("reading back: " + reads.progress());
         }
         RestorePlan planNow = scope.plan(contents, RestoreTarget.of(restClient), settings.returnDeleted());
@@ -352,17 +402,25 @@ public final class RestoreRun {
             BackupContents contents,
             @Nullable String cluster,
             RestoreResult.@Nullable Kept kept,
-            @Nullable RestoredKeys accessKeys) {
+            @Nullable RestoredKeys accessKeys,
+            List<Integer> onlyLost) {
         Manifest manifest = backup.manifest();
         return new RestoreResult(
                 manifest.name(),
-                manifest.keyCount(),
+                onlyLost.isEmpty()
+                        ? manifest.keyCount()
+                        : manifest.files().stream()
+                                .filter(file -> onlyLost.contains(file.partition()))
+                                .mapToLong(BackupManifest.File::keysInAll)
+                                .sum(),
                 manifest.bytes(),
                 cluster,
                 manifest.isDuring(contents.transactions()),
                 kept,
                 backup.losses(),
-                accessKeys);
+                accessKeys,
+                onlyLost,
+                /* damagedBackups= */ List.of());
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.KeptKey;
 import dev.gramme.api.backup.RestoredKeys;
 import dev.gramme.api.backup.RestoredPage;
+import dev.gramme.api.cluster.Losses;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketPropertiesBuilder;
 import dev.gramme.model.bucket.BucketProperty;
@@ -37,7 +38,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -156,6 +159,15 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     int partitions() {
         return overview.partitions();
+    }
+
+    /** Returns the partitions of which all owners have lost data. Only their owners know that. */
+    List<Integer> lostPartitions() {
+        SortedSet<Integer> lost = new TreeSet<>();
+        for (RestClient node : eachNode) {
+            lost.addAll(node.get("/v1/cluster/losses", Losses.class).partitions());
+        }
+        return List.copyOf(lost);
     }
 
     Receivers receivers() {

@@ -30,6 +30,7 @@ import dev.gramme.testing.generators.CausalHistory;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -60,16 +61,19 @@ class BackupAndRestoreTest {
         NodeId absent = five.ids.get(random.nextInt(5));
         five.chaos = random;
         five.down(absent);
-        List<Long> requests = new ArrayList<>();
-        for (List<Message.KeyState> page : pages(states)) {
-            NodeId asked = five.ids.get(random.nextInt(5));
-            requests.add(five.restore(asked, page));
-            if (random.nextBoolean()) {
-                requests.add(five.restore(five.ids.get(random.nextInt(5)), page));
+        List<List<Message.KeyState>> unsent = pages(states);
+        // As in the command, a page whose reads have failed or are late goes to another member.
+        for (int attempt = 0; attempt < 20 && !unsent.isEmpty(); attempt++) {
+            Map<Long, List<Message.KeyState>> requests = new TreeMap<>();
+            for (List<Message.KeyState> page : unsent) {
+                random.ints(1 + random.nextInt(2), 0, 5)
+                        .forEach(node -> requests.put(five.restore(five.ids.get(node), page), page));
             }
+            five.pass(1_000);
+            requests.keySet().removeIf(request -> !RestoreOutcome.RESTORED.equals(five.restores.get(request)));
+            unsent.removeAll(requests.values());
         }
-        five.pass(1_000);
-        requests.forEach(request -> assertEquals(RestoreOutcome.RESTORED, five.restores.get(request)));
+        assertEquals(List.of(), unsent);
         five.heal();
         five.pass(LONG_ENOUGH_MILLIS);
         assertEquals(0, five.hints());
@@ -106,10 +110,12 @@ class BackupAndRestoreTest {
         NodeId asked = five.owners(key).getFirst();
         five.stuckDisk = node -> node.equals(asked);
         long stuck = five.restore(asked, page);
+        five.pass(100);
         assertNull(five.restores.get(stuck));
         five.stuckDisk = node -> false;
         five.refusingDisk = node -> node.equals(asked);
         long refused = five.restore(asked, pages(states(11, 1)).getFirst());
+        five.pass(100);
         assertEquals(Failure.STORAGE_FULL, five.restores.get(refused).failure());
         five.disks.get(asked).writable = false;
         long full = five.restore(asked, page);
@@ -117,6 +123,7 @@ class BackupAndRestoreTest {
         five.disks.get(asked).broken = true;
         five.disks.get(asked).writable = true;
         long broken = five.restore(asked, pages(states(10, 20)).getFirst());
+        five.pass(100);
         assertEquals(Failure.STORAGE_BROKEN, five.restores.get(broken).failure());
     }
 

@@ -16,6 +16,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.dataplane.background.Gates;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,6 +53,13 @@ class PurgeThroughputTest {
             most = Math.max(most, nodes.disks.get(nodes.ids.getFirst()).owned.size());
         }
 
+        assertThat(IntStream.range(0, nodes.ring.partitions()))
+                .as("the fences keep their distance from the clock, so backups stay restorable")
+                .allMatch(partition -> nodes.disks
+                                .get(nodes.ids.getFirst())
+                                .promisedFence(partition)
+                                .millis()
+                        <= nodes.wallMillis() - (AGE_SECONDS - 1) * 1_000L);
         // A tombstone waits for its age, for the next pass, and for its turn in that pass.
         assertThat(most).isLessThanOrEqualTo(3 * AGE_SECONDS * DELETES_PER_SECOND);
         nodes.pass(4_000L * AGE_SECONDS);

@@ -83,6 +83,10 @@ final class FakeBackupNode implements AutoCloseable {
     /** Gets each request first, and may answer it. */
     volatile Function<Asked, @Nullable Reply> override = asked -> null;
 
+    volatile List<Integer> lost = List.of();
+    /** The fences that it has promised, as the fields of a JSON object. */
+    volatile String stamps = "";
+
     volatile String cluster = "demo";
     volatile String clusterId = "1";
     volatile InstantSource clock = InstantSource.system();
@@ -195,6 +199,9 @@ final class FakeBackupNode implements AutoCloseable {
         if (uri.contains("part=hints")) {
             return hint(uri.contains("after=") ? Integer.parseInt(uri.split("after=")[1]) : 0);
         }
+        if (uri.equals("/v1/cluster/losses")) {
+            return Reply.json("{\"partitions\":" + lost + "}");
+        }
         if (uri.startsWith("/v1/restore") || uri.startsWith("/v1/buckets/")) {
             return Reply.json("{\"bucket\":\"b\"}");
         }
@@ -243,7 +250,7 @@ final class FakeBackupNode implements AutoCloseable {
                 + trees.size()
                 + ",\"replicas\":1,\"ringVersion\":1,\"roots\":true,\"leaves\":true,\"pages\":" + (pagesTogether > 0)
                 + ",\"hints\":" + hints.size() + ",\"owns\":" + owned + ",\"buckets\":[" + buckets
-                + "],\"stamps\":{},\"partitionRoots\":["
+                + "],\"stamps\":{" + stamps + "},\"partitionRoots\":["
                 + roots
                 + "]}");
     }

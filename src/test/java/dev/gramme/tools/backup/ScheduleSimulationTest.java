@@ -158,11 +158,7 @@ class ScheduleSimulationTest {
                     .hasMessageContaining("--backup " + lastGood);
         }
         Archives.states(Archives.open(archive, lastGood)).forEach(node::put);
-        node.putRandom(
-                Key.of(
-                        FirstRestoreMark.BUCKET,
-                        FirstRestoreMark.nameOfCompletion(FirstRestoreMark.nameOf("demo", "1"))),
-                random);
+        new FirstRestoreMark(node.client(), FirstRestoreMark.nameOf("demo", "1")).recordCompletion(null);
         backUp(/* withFaults= */ false);
         assertThat(new BackupChoice(archive).named(null).manifest().name()).isEqualTo(made.lastKey());
     }

@@ -15,7 +15,6 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
-import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateCodec;
@@ -30,14 +29,14 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.BackupRestore;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.protocol.strong.RestoredVersions;
-import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Most states are merged ({@link BackupRestore}), and are restored when they are durable at this node. A key of a
  * strong bucket goes to its proposer, like a client's write, and is restored when its owners have agreed. Only if all
  * of them run an older version, which knows no such command, is its state merged too.
+ *
+ * <p>Other keys are read before they are merged, and left as they are if they have {@link ReusedDots}.
  *
  * <p>A backup is refused if its fence is older than a purge here, because it could bring deleted values back.
  */
@@ -62,6 +63,10 @@ public final class RestoreOperation {
         final RestoreOptions options;
         final Consumer<RestoreOutcome> client;
         final List<KeptValue> kept = new ArrayList<>();
+        /** The states to merge in one write, once no key is {@link #unread}. */
+        final SortedMap<Key, Message.KeyState> merged = new TreeMap<>();
+
+        int unread;
         /** Starts at 1 for the request itself, so that it is not answered before all its parts have begun. */
         int openParts = 1;
 
@@ -81,7 +86,13 @@ public final class RestoreOperation {
         }
     }
 
-    private record Waiting(Page page, Message.KeyState keyState) {}
+    private enum Step {
+        READ_BEFORE_MERGE,
+        PROPOSE,
+        READ_BACK
+    }
+
+    private record Waiting(Page page, Message.KeyState keyState, Step step) {}
 
     private final Replica replica;
     private final BackupRestore backupRestore;
@@ -89,6 +100,7 @@ public final class RestoreOperation {
     /** Bounded by the limit on the memory for request bodies. */
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
+    private final Queue<Page> readyToMerge = new ArrayDeque<>();
     private int inFlight;
     private long bytesInFlight;
 
@@ -108,14 +120,16 @@ public final class RestoreOperation {
                 .toList();
         Page page = new Page(options, client);
         if (page.options.isCheck()) {
-            keyStates.stream().filter(RestoreOperation::isWritten).forEach(each -> enqueue(page, each));
+            keyStates.stream().filter(RestoreOperation::isWritten).forEach(each -> enqueue(page, each, Step.READ_BACK));
             page.partEnded(RestoreOutcome.RESTORED);
         } else {
             RestoreOutcome refusal = refusal(keyStates, page.options.fence(), context);
             if (refusal == null) {
                 storeTransactions(page, sent, context);
+                store(page, keyStates, context.cluster());
+            } else {
+                page.partEnded(refusal);
             }
-            page.partEnded(refusal == null ? store(page, keyStates, context) : refusal);
         }
         tick(context);
     }
@@ -152,15 +166,42 @@ public final class RestoreOperation {
         return new RestoreOutcome(null, true, detail);
     }
 
-    /** Begins the writes of a page, each as one of its open parts. RESTORED means only that they have begun. */
-    private RestoreOutcome store(Page page, List<Message.KeyState> keyStates, EventContext context) {
-        List<Message.KeyState> merged = new ArrayList<>();
+    private void store(Page page, List<Message.KeyState> keyStates, ClusterState cluster) {
         for (Message.KeyState each : keyStates) {
-            if (!hasProposer(each.key(), context.cluster())) {
-                merged.add(each);
+            if (cluster.policy(each.key()) != ConflictPolicy.STRONG) {
+                page.unread++;
+                enqueue(page, each, Step.READ_BEFORE_MERGE);
+            } else if (!hasProposer(each.key(), cluster)) {
+                page.merged.put(each.key(), each);
             } else if (isWritten(each)) {
-                enqueue(page, each);
+                enqueue(page, each, Step.PROPOSE);
             }
+        }
+        if (page.unread == 0) {
+            readyToMerge.add(page);
+        }
+    }
+
+    private RestoreOutcome compare(Page page, Message.KeyState keyState, GetOutcome outcome) {
+        if (outcome instanceof GetOutcome.Failed failed && failed.failure() != Failure.DATA_LOST) {
+            return new RestoreOutcome(failed.failure(), keyState.key() + ": " + failed.detail());
+        }
+        VersionSet present = outcome instanceof GetOutcome.Read read ? read.replicaState() : VersionSet.EMPTY;
+        if (!ReusedDots.areIn(present, keyState.state())) {
+            page.merged.put(keyState.key(), keyState);
+        }
+        if (--page.unread == 0) {
+            readyToMerge.add(page);
+        }
+        return RestoreOutcome.RESTORED;
+    }
+
+    /** Begins the writes of a page, each as one of its open parts. RESTORED means only that they have begun. */
+    private RestoreOutcome merge(Page page, EventContext context) {
+        List<Message.KeyState> merged = List.copyOf(page.merged.values());
+        // A purge may have begun during the reads.
+        if (refusal(merged, page.options.fence(), context) instanceof RestoreOutcome refusal) {
+            return refusal;
         }
         Set<WriteId> writeIds;
         try {
@@ -187,7 +228,7 @@ public final class RestoreOperation {
             keyStates.stream()
                     .filter(each -> BackedUpTransactions.answersRetries(
                             each, context.now().confirmedMillis()))
-                    .forEach(each -> enqueue(page, each));
+                    .forEach(each -> enqueue(page, each, Step.PROPOSE));
         }
     }
 
@@ -201,9 +242,8 @@ public final class RestoreOperation {
     }
 
     private static boolean hasProposer(Key key, ClusterState cluster) {
-        return cluster.policy(key) == ConflictPolicy.STRONG
-                && cluster.view().topology().settled().owners(cluster.partitionOf(key)).stream()
-                        .anyMatch(owner -> cluster.view().understands(owner, Formats.RESTORES));
+        return cluster.view().topology().settled().owners(cluster.partitionOf(key)).stream()
+                .anyMatch(owner -> cluster.view().understands(owner, Formats.RESTORES));
     }
 
     private static RestoreOutcome outcomeOf(ReplicaStatus status) {
@@ -214,14 +254,14 @@ public final class RestoreOperation {
         };
     }
 
-    private void enqueue(Page page, Message.KeyState keyState) {
+    private void enqueue(Page page, Message.KeyState keyState, Step step) {
         page.openParts++;
-        waiting.add(new Waiting(page, keyState));
+        waiting.add(new Waiting(page, keyState, step));
     }
 
     /** Whether keys wait for a {@link #tick}. */
     public boolean isBusy() {
-        return !waiting.isEmpty();
+        return !waiting.isEmpty() || !readyToMerge.isEmpty();
     }
 
     /**
@@ -234,12 +274,15 @@ public final class RestoreOperation {
             Waiting next = waiting.remove();
             if (!next.page.isAnswered) {
                 room--;
-                begin(next.page, next.keyState, context);
+                begin(next.page, next.keyState, next.step, context);
             }
+        }
+        if (readyToMerge.poll() instanceof Page page && !page.isAnswered) {
+            page.partEnded(merge(page, context));
         }
     }
 
-    private void begin(Page page, Message.KeyState keyState, EventContext context) {
+    private void begin(Page page, Message.KeyState keyState, Step step, EventContext context) {
         Key key = keyState.key();
         PurgeFence fence = context.cluster()
                 .purgeFences()
@@ -257,9 +300,12 @@ public final class RestoreOperation {
         };
         inFlight++;
         bytesInFlight += sizeBytes;
-        if (page.options.isCheck()) {
+        if (step != Step.PROPOSE) {
             coordinator.get(
-                    read -> ended.accept(checked(keyState, restore, read, context)),
+                    read -> ended.accept(
+                            step == Step.READ_BACK
+                                    ? RestoreCheck.judge(keyState, restore, read, context)
+                                    : compare(page, keyState, read)),
                     new GetCommand(key, RequestOptions.DEFAULT),
                     context);
         } else {
@@ -279,33 +325,5 @@ public final class RestoreOperation {
             case PutOutcome.Failed failed -> new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
             case PutOutcome.Indeterminate open -> new RestoreOutcome(Failure.UNAVAILABLE, key + ": " + open.detail());
         };
-    }
-
-    /** A read must find the backup's values, or something that has replaced them. */
-    private static RestoreOutcome checked(
-            Message.KeyState keyState, Action.Restore restore, GetOutcome outcome, EventContext began) {
-        Key key = keyState.key();
-        if (outcome instanceof GetOutcome.Failed failed) {
-            // Such a key can't be read until the loss is accepted, but a majority has acknowledged its restore.
-            boolean isWithheld =
-                    failed.failure() == Failure.DATA_LOST && began.cluster().policy(key) == ConflictPolicy.STRONG;
-            return isWithheld
-                    ? RestoreOutcome.RESTORED
-                    : new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
-        }
-        VersionSet found = ((GetOutcome.Read) outcome).replicaState();
-        ClusterState cluster = began.cluster();
-        long now = began.now().wallMillis();
-        List<Version> values = restore.state().unexpired(now).values();
-        boolean isMissing = cluster.policy(key) == ConflictPolicy.STRONG
-                ? !values.isEmpty() && RestoredVersions.replaces(restore, StrongKeyMachine.versionOf(found), false, now)
-                : !values.stream().allMatch(value -> found.context().covers(value.dot()));
-        boolean mayBePurged = restore.fence().isOlderThan(cluster.purgeFences().restoreFence(cluster.partitionOf(key)));
-        return isMissing && !mayBePurged
-                ? new RestoreOutcome(
-                        Failure.CONDITION_FAILED,
-                        "a read of " + key + " finds neither the backup's value nor a later one")
-                : RestoreOutcome.restored(KeptValue.of(keyState, found, cluster.policy(key), now).stream()
-                        .toList());
     }
 }

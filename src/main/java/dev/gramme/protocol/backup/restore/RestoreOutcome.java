@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failure null if there was none; {@link Failure#CONDITION_FAILED} if a check has not found a value
  * @param outdated tombstones were purged since the backup, or are about to be, so the states may hold deleted values;
- *     nothing was stored
+ *     none of them was merged
  * @param detail one line for operators; empty if all went well
  * @param kept the keys in which a check has found something other than the backup's value, such as a later write. That
  *     is no failure, because a restore does not overwrite

@@ -194,6 +194,11 @@ public final class RestorePlan {
         return new TreeMap<>(findings.detours);
     }
 
+    /** Whether states go into another bucket, and so into other partitions. */
+    public boolean movesKeys() {
+        return !findings.detours.values().stream().allMatch(Findings.LEFT_OUT::equals);
+    }
+
     /** By bucket, the change streams that are on in the backup and off in the cluster. */
     public SortedMap<String, ChangeStream> streams() {
         return new TreeMap<>(findings.streams);

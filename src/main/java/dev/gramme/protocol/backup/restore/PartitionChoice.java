@@ -1,0 +1,39 @@
+package dev.gramme.protocol.backup.restore;
+
+import java.util.List;
+
+/**
+ * Decides which partitions of a backup are restored.
+ *
+ * <p>A lost partition purges nothing, so its last backup stays restorable while the other partitions outgrow it. These
+ * have all their data, and restoring them would only undo their deletes.
+ */
+public sealed interface PartitionChoice {
+    record All() implements PartitionChoice {}
+
+    record OnlyLost(List<Integer> partitions) implements PartitionChoice {}
+
+    /** Nothing is restored, because deleted values could return to these partitions. */
+    record Outdated(List<Integer> partitions) implements PartitionChoice {}
+
+    /**
+     * @param outdated the partitions that have purged tombstones which the backup may lack
+     * @param lost those of which all owners have lost data
+     * @param wantsOnlyLost whether to leave the others alone even if the backup is recent enough for them
+     */
+    static PartitionChoice of(List<Integer> outdated, List<Integer> lost, boolean wantsOnlyLost) {
+        if (!wantsOnlyLost && (outdated.isEmpty() || lost.isEmpty())) {
+            return outdated.isEmpty() ? new All() : new Outdated(outdated);
+        }
+        List<Integer> refused = lost.stream().filter(outdated::contains).toList();
+        return refused.isEmpty() ? new OnlyLost(lost) : new Outdated(refused);
+    }
+
+    default boolean includes(int partition) {
+        return switch (this) {
+            case All all -> true;
+            case OnlyLost lost -> lost.partitions.contains(partition);
+            case Outdated outdated -> false;
+        };
+    }
+}

@@ -1,0 +1,49 @@
+package dev.gramme.protocol.backup.restore;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.strong.RestoredVersions;
+import dev.gramme.protocol.strong.StrongKeyMachine;
+import java.util.List;
+
+/** Judges the read with which a restore verifies a key. */
+final class RestoreCheck {
+    private RestoreCheck() {}
+
+    /** A read must find the backup's values, or something that has replaced them. */
+    static RestoreOutcome judge(
+            Message.KeyState keyState, Action.Restore restore, GetOutcome outcome, EventContext began) {
+        Key key = keyState.key();
+        if (outcome instanceof GetOutcome.Failed failed) {
+            // Such a key can't be read until the loss is accepted, but a majority has acknowledged its restore.
+            boolean isWithheld =
+                    failed.failure() == Failure.DATA_LOST && began.cluster().policy(key) == ConflictPolicy.STRONG;
+            return isWithheld
+                    ? RestoreOutcome.RESTORED
+                    : new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
+        }
+        VersionSet found = ((GetOutcome.Read) outcome).replicaState();
+        ClusterState cluster = began.cluster();
+        long now = began.now().wallMillis();
+        List<Version> values = restore.state().unexpired(now).values();
+        boolean isMissing = cluster.policy(key) == ConflictPolicy.STRONG
+                ? !values.isEmpty() && RestoredVersions.replaces(restore, StrongKeyMachine.versionOf(found), false, now)
+                : !values.stream().allMatch(value -> found.context().covers(value.dot()))
+                        && !ReusedDots.areIn(found, keyState.state());
+        boolean mayBePurged = restore.fence().isOlderThan(cluster.purgeFences().restoreFence(cluster.partitionOf(key)));
+        return isMissing && !mayBePurged
+                ? new RestoreOutcome(
+                        Failure.CONDITION_FAILED,
+                        "a read of " + key + " finds neither the backup's value nor a later one")
+                : RestoreOutcome.restored(KeptValue.of(keyState, found, cluster.policy(key), now).stream()
+                        .toList());
+    }
+}
