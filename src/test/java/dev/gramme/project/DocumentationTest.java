@@ -29,7 +29,7 @@ class DocumentationTest {
     private static final Pattern NAME =
             Pattern.compile("`(?:[a-z]+\\.)*([A-Z][a-z0-9]+(?:[A-Z][A-Za-z0-9]*)+)(?:[.#](\\w+))?(?:\\(\\))?`");
 
-    private static final Pattern TYPESCRIPT_CLASS = Pattern.compile("(?:class|new) (\\w+)");
+    private static final Pattern CLIENT_CLASS = Pattern.compile("(?:class|new|raise) (\\w+)");
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
     private static final Pattern ANY_LINK = Pattern.compile("\\]\\(([^):]+)\\)");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md(?:#[\\w-]+)?");
@@ -41,10 +41,11 @@ class DocumentationTest {
             files.filter(file -> file.toString().endsWith(".java"))
                     .forEach(file -> sources.put(file.getFileName().toString().replace(".java", ""), read(file)));
         }
-        try (Stream<Path> files = Files.walk(Path.of("clients/typescript/src"))) {
-            files.filter(Files::isRegularFile)
+        try (Stream<Path> files = Stream.concat(
+                Files.walk(Path.of("clients/typescript/src")), Files.walk(Path.of("clients/python/src")))) {
+            files.filter(file -> file.toString().matches(".*[.](ts|py)"))
                     .map(DocumentationTest::read)
-                    .forEach(source -> TYPESCRIPT_CLASS
+                    .forEach(source -> CLIENT_CLASS
                             .matcher(source)
                             .results()
                             .forEach(name -> sources.putIfAbsent(name.group(1), source)));

@@ -1,0 +1,79 @@
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import Generic, Literal, TypeVar
+from urllib.parse import quote
+
+from gramme._arguments import name_bytes
+from gramme._core.operation import Change, Key, Operation, Ttl, metadata_field, ttl_field
+from gramme._core.properties import Properties
+from gramme._core.stored import Decoder
+from gramme._errors import ConditionFailedError
+from gramme._transport.attempts import Call
+from gramme._transport.messages import Answer
+from gramme._transport.transport import Transport
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Keyspace(Generic[T]):
+    """The keys of a bucket, or the records of one key. It builds and sends the operations on them."""
+
+    transport: Transport
+    properties: Properties
+    bucket: str
+    decoder: Decoder[T]
+    parent: bytes | None = None
+    """The key whose records these are."""
+
+    @property
+    def range_path(self) -> str:
+        return f"/v1/kv/{self.bucket}" + (f"/{quote(self.parent, safe='')}/" if self.parent else "")
+
+    def operation(self, op: Literal["get", "put", "patch", "delete", "check"], key: Key) -> Operation:
+        name = name_bytes("a key", key)
+        return Operation(op, self.bucket, self.parent or name, name if self.parent else None)
+
+    def get(self, key: Key) -> Operation:
+        # With the bucket's own setting, a node might pick one of the siblings.
+        return self.operation("get", key).having(resolve="siblings")
+
+    def put(
+        self, key: Key, value: T, ex: Ttl | None, metadata: Mapping[str, str] | None = None, *, old: bytes | None = None
+    ) -> Operation:
+        form = self.decoder.format
+        body = form.encode(value) if old is None else form.rewrite(old, value)
+        if not isinstance(body, bytes):
+            raise TypeError(f"the Format's encode must return bytes, not {type(body).__name__}")
+        put = replace(self.operation("put", key), body=body)
+        return put.having(contentType=form.content_type, ttl=ttl_field(ex), metadata=metadata_field(metadata))
+
+    def renewal(self, key: Key, ex: Ttl | None) -> Operation:
+        return self.operation("patch", key).having(ttl=ttl_field(ex))
+
+    def patch(self, key: Key, change: Change, ex: Ttl | None = None) -> Operation:
+        return self.renewal(key, ex).changing(change)
+
+    async def send(
+        self, call: Call, operation: Operation, *, returns_value: bool = False, is_urgent: bool = False
+    ) -> Answer:
+        is_strong = partial(self.properties.is_strong, call, self.bucket)
+        request = operation.to_request(
+            self.transport.quorum, returns_value=returns_value, is_urgent=is_urgent, remembers_refusals=is_strong
+        )
+        return await self.transport.send(call, request)
+
+    async def try_send(self, call: Call, operation: Operation, **options: bool) -> Answer | None:
+        """Returns None if the condition fails or the key has no value."""
+        try:
+            answer = await self.send(call, operation, **options)
+        except ConditionFailedError:
+            return None
+        return None if answer.is_absent else answer
+
+    async def require_strong(self, call: Call, feature: str) -> None:
+        if not await self.properties.is_strong(call, self.bucket):
+            raise ValueError(
+                f'{feature} needs a strong bucket. Call ensure("{self.bucket}", consistency="strong") while it is empty'
+            )

@@ -1,0 +1,84 @@
+"""Requests for ranges of keys: listings, index queries and background deletes."""
+
+from collections.abc import AsyncGenerator, Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, Generic, TypeVar
+
+from gramme._core.keyspace import Keyspace
+from gramme._core.operation import Key
+from gramme._core.stored import expiry_of, listed_siblings, names_of
+from gramme._errors import GrammeError, OutcomeUnknownError
+from gramme._transport.attempts import backoff
+from gramme._transport.messages import Request, with_query
+from gramme._transport.transport import Transport
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Entry(Generic[T]):
+    key: Key
+    sort: Key | None
+    """Only a record has one."""
+    value: T
+    expires: datetime | None
+
+
+@dataclass(frozen=True)
+class Page(Generic[T]):
+    entries: list[Entry[T]]
+    """May be empty even if more pages follow."""
+    next: str | None
+    """For the argument `after` of `pages`; None on the last page."""
+
+
+class Listing(Generic[T]):
+    """Fetches each page when it is needed. Iterate over it for the entries, or over `pages()`."""
+
+    def __init__(self, keyspace: Keyspace[T], query: Mapping[str, Key | float | None]) -> None:
+        self._keyspace = keyspace
+        self._path = with_query(keyspace.range_path, {**query, "values": True, "quorum": keyspace.transport.quorum})
+
+    async def __aiter__(self) -> AsyncGenerator[Entry[T], None]:
+        async for page in self.pages():
+            for entry in page.entries:
+                yield entry
+
+    async def pages(self, after: str | None = None) -> AsyncGenerator[Page[T], None]:
+        """With the `next` of an earlier page, continues behind it, in the range of that page."""
+        keyspace = self._keyspace
+        if after and not all("!" <= character <= "~" for character in after):
+            raise ValueError("after must be the `next` of a page")
+        async for page in pages_at(keyspace.transport, f"/v1/kv/{keyspace.bucket}?{after}" if after else self._path):
+            entries = []
+            for listed in page["keys"]:
+                if siblings := listed_siblings(listed):
+                    key, sort = names_of(listed)
+                    entries.append(Entry(key, sort, keyspace.decoder.value(key, siblings), expiry_of(siblings)))
+            yield Page(entries, page.get("next", "").partition("?")[2] or None)
+
+
+async def pages_at(transport: Transport, path: str | None) -> AsyncGenerator[dict[str, Any], None]:
+    while path:
+        page = (await transport.send(transport.call(), Request("GET", path))).json()
+        yield page
+        path = page.get("next")
+
+
+async def delete_range(keyspace: Keyspace[Any], query: Mapping[str, Key | bool | None]) -> int:
+    """Runs a background delete, and returns how many values it has deleted. The timeout applies to each request."""
+    transport, rounds = keyspace.transport, 0
+    request = Request("DELETE", with_query(keyspace.range_path, query), is_write=True)
+    progress = (await transport.send(transport.call(), request)).json()
+    link = progress["link"]
+    try:
+        while progress["state"] == "running":
+            await transport.runtime.wait(backoff(rounds))
+            progress, rounds = (await transport.send(transport.call(), Request("GET", link))).json(), rounds + 1
+    except GrammeError as error:
+        message = f"the delete has begun, but is not known to be complete: {error}"
+        raise OutcomeUnknownError(message, error.status, error.problem) from error
+    if progress["state"] != "done":
+        raise OutcomeUnknownError(f"{link} was cancelled")
+    return int(progress["deleted"])

@@ -1,0 +1,48 @@
+import logging
+from typing import Any
+
+log = logging.getLogger("gramme")
+
+
+def is_transient(status: int | None) -> bool:
+    return status is not None and (status in (0, 408, 429) or status >= 500)
+
+
+class GrammeError(Exception):
+    """The base of this package's errors. Invalid arguments cause a `TypeError` or `ValueError` instead."""
+
+    def __init__(self, message: str, status: int | None = None, problem: dict[str, Any] | None = None) -> None:
+        super().__init__(message)
+        self.status = status
+        """That of the last response; 0 if none came, and None if no request has failed."""
+        self.problem = problem or {}
+        """The body of the error response (RFC 9457)."""
+
+    @property
+    def is_transient(self) -> bool:
+        """Whether the cluster was unreachable or busy, so that a later call may succeed."""
+        return is_transient(self.status)
+
+
+class RequestFailedError(GrammeError):
+    """The request was rejected, or no node could serve it. Nothing was written."""
+
+
+class ConditionFailedError(GrammeError):
+    """A condition did not hold. Nothing was written."""
+
+
+class OutcomeUnknownError(GrammeError):
+    """The write may have been applied, or may be later."""
+
+
+class UnreadableValueError(GrammeError):
+    """The stored value does not have the bucket's type, or has siblings and there is no `merge` function."""
+
+
+class LockBusyError(GrammeError):
+    """Somebody else held the lock for the whole wait."""
+
+
+class LockLostError(GrammeError):
+    """The lock may have another holder by now."""

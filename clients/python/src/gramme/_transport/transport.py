@@ -1,0 +1,76 @@
+import asyncio
+import os
+import ssl
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+from functools import partial
+
+from gramme._errors import RequestFailedError
+from gramme._transport.attempts import Attempts, Call
+from gramme._transport.connections import AsyncioConnections, BlockingConnections
+from gramme._transport.messages import Answer, Request
+from gramme._transport.nodes import Nodes
+from gramme._transport.runtime import Runtime, Tasks, Threads
+
+_MAX_IN_FLIGHT = 64
+_Place = tuple[int, asyncio.AbstractEventLoop | None]
+
+
+@dataclass(eq=False, repr=False)
+class Transport:
+    """Sends a client's requests, with the runtime of the calling process and event loop."""
+
+    nodes: Nodes
+    authorization: Callable[[], str]
+    tls: ssl.SSLContext
+    timeout: float
+    quorum: str | None
+    is_blocking: bool
+    _runtimes: dict[_Place, Runtime] = field(default_factory=dict)
+
+    @property
+    def runtime(self) -> Runtime:
+        place = self._place()
+        if runtime := self._runtimes.get(place):
+            return runtime
+        for pid, loop in self._runtimes.copy():
+            if loop and loop.is_closed():
+                self._runtimes.pop((pid, loop), None)
+        new = Threads(BlockingConnections(self.tls)) if self.is_blocking else Tasks(AsyncioConnections(self.tls))
+        return self._runtimes.setdefault(place, new)
+
+    def call(self) -> Call:
+        return Call(self.runtime, self.timeout)
+
+    async def send(self, call: Call, request: Request) -> Answer:
+        request = self._with_credentials(request)
+        if request.is_urgent:
+            return await Attempts(self.nodes, call, request).run()
+        async with call.runtime.turn("requests", call.spare, width=_MAX_IN_FLIGHT) as has_turn:
+            if not has_turn:
+                raise RequestFailedError(
+                    "the timeout passed behind this client's other requests. Send fewer at once", 0
+                )
+            return await Attempts(self.nodes, call, request).run()
+
+    async def ask_all(self, call: Call, path: str) -> list[Answer]:
+        """Asks each node once, and returns the successful answers."""
+        runtime, request = call.runtime, self._with_credentials(Request("GET", path))
+        urls = [node.url for node in self.nodes.order(runtime) if not node.is_silent]
+        jobs = [runtime.start(partial(runtime.connections.send, url, request, call.timeout / 10)) for url in urls]
+        return [answer for job in jobs if (answer := await runtime.join(job)).is_success]
+
+    async def close(self) -> None:
+        try:
+            await self.runtime.close(self.timeout)
+        finally:
+            self._runtimes.pop(self._place(), None)
+
+    def _place(self) -> _Place:
+        return os.getpid(), None if self.is_blocking else asyncio.get_running_loop()
+
+    def _with_credentials(self, request: Request) -> Request:
+        headers = {**request.headers, "gramme-ring": "?"}
+        if authorization := self.authorization():
+            headers["authorization"] = authorization
+        return replace(request, headers=headers)

@@ -1,0 +1,136 @@
+import asyncio
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+from django.conf import settings
+from django.contrib.sessions.backends.base import CreateError, UpdateError
+from django.core.exceptions import ImproperlyConfigured
+from support import URLS, FakeNode, concurrently, forward, unavailable, unique, until
+
+from gramme import RequestFailedError
+from gramme.django.cache import GrammeCache
+from gramme.django.sessions import SessionStore
+
+settings.configure(SECRET_KEY="a test", GRAMME={"urls": URLS})
+
+
+def new_cache(prefix: str = "", location: str = "") -> GrammeCache:
+    return GrammeCache(location, {"KEY_PREFIX": prefix or unique(), "OPTIONS": {"timeout": 10}})
+
+
+def new_session(**attributes: object) -> SessionStore:
+    session = SessionStore()
+    session.update(attributes)
+    session.save()
+    return session
+
+
+class Outdated:
+    def __reduce__(self) -> tuple[Callable[..., Any], tuple[object, ...]]:
+        return getattr, (0, "a field of an earlier release")
+
+
+@pytest.mark.filterwarnings("ignore::django.core.cache.CacheKeyWarning")
+def test_the_cache_keeps_any_value_under_any_key() -> None:
+    cache, values = (
+        new_cache(),
+        {"none": None, "true": True, 5: -7, "é" * 2_000: (1, {2}), "é" * 2_001: 10**30, "": b""},
+    )
+    assert cache.set_many(values) == []
+    assert repr(cache.get_many([*values, "missing"])) == repr(values)
+    assert (cache.get("none", "default"), cache.get(5, "default", version=2)) == (None, "default")
+    assert [cache.delete("none"), cache.delete("none")] == [True, False]
+
+
+def test_timeouts_follow_the_rules_of_django() -> None:
+    cache = new_cache()
+    cache.set_many(dict.fromkeys(["zero", "shortened", "kept"], 1), None)
+    cache.set("zero", 2, 0)
+    assert [cache.add("zero", 3, 0), cache.touch("zero"), cache.touch("shortened", 1)] == [True, False, True]
+    until(lambda: "shortened" not in cache)
+    assert cache.get_many(["zero", "kept"]) == {"kept": 1}
+
+
+def test_add_and_incr_are_atomic() -> None:
+    cache = new_cache()
+    assert sum(concurrently(10, lambda: cache.add("count", 0))) == 1
+    assert sorted(concurrently(10, lambda: cache.incr("count"))) == list(range(1, 11))
+    concurrently(5, lambda: asyncio.run(cache.adecr("count")))
+    assert cache.get("count") == 5
+    cache.set("text", "5")
+    for key in "missing", "text":
+        with pytest.raises(ValueError, match="not found"):
+            cache.incr(key)
+
+
+def test_clear_leaves_other_prefixes(key: str) -> None:
+    caches = [new_cache(key), new_cache(key + ":1")]
+    for cache in caches:
+        cache.set("a", 1)
+    caches[0].clear()
+    assert [cache.get("a") for cache in caches] == [None, 1]
+
+
+def test_an_unreadable_or_oversized_entry_is_a_miss() -> None:
+    cache = new_cache()
+    cache.set("a", Outdated())
+    assert (cache.get_or_set("a", "new"), cache.get("a")) == ("new", "new")
+    assert cache.set_many({"a": bytes(3 << 20), "b": 1}) == ["a"]
+    assert cache.get_many("ab") == {"b": 1}
+
+
+def test_the_cache_is_skipped_during_an_outage_and_recovers_by_itself(node: FakeNode, key: str) -> None:
+    node.handler, cache, elsewhere = unavailable, new_cache(key, node.url), new_cache(key)
+    elsewhere.set("price", 1)
+    assert [cache.get_or_set("price", 2) for _ in range(100)] == [2] * 100
+    assert len(node.requests) < 50
+    cache.set("price", 2)
+    with pytest.raises(RequestFailedError):
+        cache.delete("price")
+    node.handler = forward
+    until(lambda: "price" not in elsewhere)
+    cache.set("other", 3)
+    assert elsewhere.get("other") == 3
+
+
+def test_an_option_without_an_effect_is_refused() -> None:
+    with pytest.raises(ImproperlyConfigured, match="MAX_ENTRIES"):
+        GrammeCache("", {"OPTIONS": {"MAX_ENTRIES": 5}})
+
+
+def test_concurrent_requests_keep_each_others_attributes() -> None:
+    first = new_session(cart=["tea"], old=1)
+    second = SessionStore(first.session_key)
+    second["theme"] = "dark"
+    first["cart"].append("milk")
+    del first["old"]
+    first.save()
+    asyncio.run(second.asave())
+    assert SessionStore(first.session_key).load() == {"cart": ["tea", "milk"], "theme": "dark"}
+
+
+@pytest.mark.parametrize("end", [SessionStore.flush, SessionStore.cycle_key])
+def test_a_late_request_does_not_revive_a_session(end: Callable[[SessionStore], None]) -> None:
+    late = new_session(user="ann")
+    with pytest.raises(CreateError):
+        late.save(must_create=True)
+    end(SessionStore(late.session_key))
+    with pytest.raises(UpdateError):
+        late.save()
+    assert not late.exists(late.session_key)
+
+
+def test_an_expiry_during_a_request_is_no_logout() -> None:
+    slow = new_session(user="ann", _session_expiry=1)
+    until(lambda: not slow.exists(slow.session_key))
+    slow.set_expiry(600)
+    slow.save()
+    assert SessionStore(slow.session_key)["user"] == "ann"
+
+
+@pytest.mark.parametrize("cookie", ["chosen-by-the-browser", "é/" * 2_000], ids=["unknown", "long"])
+def test_an_unknown_id_is_replaced(cookie: str) -> None:
+    session = SessionStore(cookie)
+    session.save()
+    assert session.session_key not in (cookie, None)

@@ -1,0 +1,93 @@
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from typing import Any, cast
+
+from flask import Flask, session
+from flask.json.tag import TaggedJSONSerializer
+from support import URLS, FakeNode, forward, unavailable
+from werkzeug.test import TestResponse as Response
+
+from gramme import Gramme
+from gramme.flask import GrammeSession, GrammeSessionInterface
+
+
+class Browser:
+    """Sends each request to a new instance of an application."""
+
+    def __init__(self, urls: str = URLS) -> None:
+        self.interface = GrammeSessionInterface(Gramme(urls))
+        self.config: dict[str, Any] = {"SECRET_KEY": "a test"}
+        self.cookie = ""
+
+    def visit(self, view: Callable[[], object]) -> Response:
+        app = Flask(__name__)
+        app.config.update(self.config)
+        app.session_interface = self.interface
+        app.add_url_rule("/", "page", lambda: repr(view()))
+        with ThreadPoolExecutor() as thread:
+            response = thread.submit(app.test_client(use_cookies=False).get, headers={"Cookie": self.cookie}).result()
+        self.cookie = response.headers.get("Set-Cookie", self.cookie).partition(";")[0]
+        return response
+
+    def attributes(self) -> str:
+        return self.visit(lambda: dict(session)).text
+
+
+def test_a_session_keeps_the_types_and_cookie_settings_of_flask() -> None:
+    browser = Browser()
+    browser.config["SESSION_COOKIE_SAMESITE"] = "Strict"
+    assert "Set-Cookie" not in browser.visit(lambda: session.get("user")).headers
+    browser.visit(lambda: session.update(pair=(1, b"x"), _permanent=True))
+    response = browser.visit(lambda: session["pair"])
+    assert (response.text, response.headers["Vary"]) == ("(1, b'x')", "Cookie")
+    assert all(part in response.headers["Set-Cookie"] for part in ("SameSite=Strict", "Expires=", "HttpOnly"))
+    browser.config["SECRET_KEY"] = "another application"
+    assert browser.attributes() == "{}"
+
+
+def test_a_late_request_keeps_the_attributes_of_others_and_undoes_no_logout() -> None:
+    browser = Browser()
+    browser.visit(lambda: session.update(a=1))
+    browser.visit(lambda: (browser.visit(lambda: session.update(b=2)), session.__setitem__("c", 3)))
+    assert browser.attributes() == "{'a': 1, 'b': 2, 'c': 3}"
+    before = browser.cookie
+    browser.visit(lambda: (browser.visit(lambda: session.clear()), session.__setitem__("d", 4)))
+    assert browser.cookie == "session="
+    browser.cookie = before
+    assert browser.attributes() == "{}"
+
+
+def test_regenerate_ends_the_old_id() -> None:
+    browser = Browser()
+    browser.visit(lambda: session.update(a=1))
+    before = browser.cookie
+    browser.visit(lambda: cast(GrammeSession, session).regenerate())
+    assert browser.attributes() == "{'a': 1}"
+    browser.cookie = before
+    assert browser.attributes() == "{}"
+
+
+def test_an_unreadable_session_is_replaced() -> None:
+    class NextRelease(TaggedJSONSerializer):
+        def loads(self, value: str) -> Any:
+            if "outdated" in value:
+                raise AttributeError("a class has changed")
+            return super().loads(value)
+
+    browser = Browser()
+    browser.visit(lambda: session.update(outdated=1))
+    browser.interface.serializer = NextRelease()
+    browser.visit(lambda: session.update(a=1))
+    assert browser.attributes() == "{'a': 1}"
+
+
+def test_an_outage_prevents_no_start_and_ends_no_session(node: FakeNode) -> None:
+    node.handler = unavailable
+    browser = Browser(node.url)
+    assert browser.attributes() == "{}"
+    node.handler = forward
+    browser.visit(lambda: session.update(a=1))
+    node.handler = unavailable
+    assert browser.visit(lambda: session["a"]).status_code == 500
+    node.handler = forward
+    assert browser.attributes() == "{'a': 1}"

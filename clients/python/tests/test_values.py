@@ -1,0 +1,88 @@
+import math
+from dataclasses import dataclass, field, replace
+from datetime import date, datetime, timezone
+from decimal import Decimal
+from enum import Enum
+from typing import Any, Literal
+from uuid import UUID, uuid4
+
+import pytest
+
+from gramme import Gramme, UnreadableValueError
+
+
+class Size(Enum):
+    LARGE = "L"
+
+
+@dataclass
+class Line:
+    sku: str
+
+
+@dataclass
+class Gift(Line):
+    note: str
+
+
+@dataclass(frozen=True)
+class Order:
+    total: Decimal
+    lines: list[Line] = field(default_factory=list)
+    parent: "Order | None" = field(default=None, compare=False)
+
+
+@pytest.mark.parametrize(
+    ("kind", "value"),
+    [
+        (Order, Order(Decimal("0.12345678901234567890"), [Line("tea")], Order(Decimal("4.50")))),
+        (list[Line | Gift], [Line("tea"), Gift("tea", "for Ann")]),
+        (dict[int, tuple[Size, bytes]], {7: (Size.LARGE, b"\xff")}),
+        (dict[UUID, set[date]], {uuid4(): {date(2027, 3, 1)}}),
+        (tuple[datetime, ...], (datetime(2027, 3, 1, 0, 0, 0, 5), datetime.now(timezone.utc))),
+        (tuple[Literal["a"], float, Any], ("a", 0.1, {"b": [1.5, None, True]})),
+        (None, ["\ud83d", 10**30, -0.0, 1e20]),
+    ],
+)
+def test_a_value_comes_back_as_it_was_set(client: Gramme, key: str, kind: Any, value: object) -> None:
+    bucket = client.bucket("values", kind)
+    bucket.set(key, value)
+    assert repr(bucket.get(key)) == repr(value)
+
+
+@pytest.mark.parametrize(
+    ("kind", "value"),
+    [
+        *(
+            (None, value)
+            for value in ((1,), {1: 2}, {1}, math.nan, b"", date.today(), Line("a"), Decimal("0.1"), object())
+        ),
+        (Line, Gift("tea", "lost")),
+        (Order, Order(Decimal(1), parent=Order(Decimal(1), [Gift("tea", "lost")]))),
+        (int, True),
+        (bytes, 5),
+        (str, b"text"),
+    ],
+)
+def test_a_value_that_would_change_is_refused(client: Gramme, key: str, kind: Any, value: object) -> None:
+    bucket = client.bucket("values", kind)
+    with pytest.raises((TypeError, ValueError)):
+        bucket.set(key, value)
+    assert not bucket.exists(key)
+
+
+def test_an_unreadable_value_names_its_field(client: Gramme, key: str) -> None:
+    client.bucket("values").set(key, {"total": 1, "lines": [{"sku": 5}]})
+    with pytest.raises(UnreadableValueError, match=r"lines\[0\].sku"):
+        client.bucket("values", Order).get(key)
+
+
+def test_update_keeps_unknown_fields_and_all_digits(client: Gramme, strong: str, key: str) -> None:
+    text, orders = client.bucket(strong, str), client.bucket(strong, Order)
+    text.set(key, '{"total":1,"lines":[{"sku":"a"},{"sku":"b","note":"x"}],"pi":3.14159265358979323846}')
+    orders.update(key, lambda old: old and replace(old, lines=[old.lines[1], Line("c")]))
+    client.bucket(strong).update(key, lambda old: old and {**old, "total": 2})
+    with pytest.raises(TypeError, match="note"):
+        orders.update(key, lambda old: old and replace(old, lines=[Line("B")]))
+    lines = '[{"sku":"b","note":"x"},{"sku":"c"}]'
+    assert text.get(key) == f'{{"total":2,"lines":{lines},"pi":3.14159265358979323846,"parent":null}}'
