@@ -21,6 +21,7 @@ main() {
   cd "$work/sources"
 
   say "building the chart and the clients ..."
+  .ci/release/wheel.sh "$files"
   .ci/release/chart.sh "$files" "$image"
   .ci/release/clients.sh "$files" "$url"
   .ci/release/npm.sh "$files"

@@ -5,7 +5,7 @@ source "$(dirname "$0")/common.sh"
 [ $# -ge 1 ] || fail "Usage: .ci/release/clients.sh DIR [URL]"
 bundle=$(realpath "$1")/gramme-$version-clients.zip url=${2-}
 
-tar -c -C "$root" --exclude target --exclude typescript clients LICENSE gramme mvnw .mvn | tar -x -C "$work"
+tar -c -C "$root" --exclude target --exclude typescript --exclude python clients LICENSE gramme mvnw .mvn | tar -x -C "$work"
 cd "$work"
 if [ -n "$url" ]; then
   [[ $url =~ ^https://[A-Za-z0-9._~:/-]+$ ]] || fail "'$url' is not the https:// address of a repository."

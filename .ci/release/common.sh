@@ -36,4 +36,4 @@ check_tag() {
     fail "can't publish version $version as $1. Run .ci/release/set-version.sh X.Y.Z, commit, and tag that commit vX.Y.Z."
 }
 
-write_checksums() { (cd "$1" && sha256sum gramme-* >SHA256SUMS); }
+write_checksums() { (cd "$1" && sha256sum gramme[-_]* >SHA256SUMS); }

@@ -33,7 +33,7 @@ gather() {
   mkdir "$files"
   for directory in "$@"; do
     (cd "$directory" && sha256sum --check --quiet SHA256SUMS) || fail "$directory is damaged. Build it again."
-    cp "$directory/gramme-$version"-* "$files"
+    cp "$directory"/gramme{,_client}-"$version"-* "$files"
   done
   write_checksums "$files"
 }

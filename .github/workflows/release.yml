@@ -39,6 +39,10 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.10"
+      - run: pip install hatchling
       - run: ./gramme release dist --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --image "$IMAGE"
       - uses: docker/login-action@v3
         with:

@@ -29,5 +29,10 @@ jobs:
           node-version: 20
       - run: npm ci && npm run lint && npm run build
         working-directory: clients/typescript
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.10"
+      - run: pip install -e '.[dev]' && ruff format --check && ruff check && mypy
+        working-directory: clients/python
       # With CI set, tests fail without the optional tools that only .ci/run installs.
       - run: env -u CI ./gramme test

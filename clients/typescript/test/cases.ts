@@ -1,4 +1,4 @@
-// The other half of SharedCases.java: reads what Java has written of the shared cases, and writes them for Java.
+// TypeScript's part of SharedCases.java: reads what Java and Python have written of the shared cases, and writes them.
 // Arguments: the file of cases, and the token of a lock that Java has released.
 
 import assert from "node:assert/strict";
@@ -16,18 +16,18 @@ for (const kind of Object.keys(KINDS)) {
   for (const format of kind === "merge" ? (["json"] as const) : (["json", "text", "bytes"] as const)) {
     test(`${format} in ${kind}`, async () => {
       const bucketOf = (writer: string) => gramme.bucket(`${writer}-${kind}`, { format });
-      const [theirs, ours] = [bucketOf("java"), bucketOf("typescript")];
+      const ours = bucketOf("typescript");
       const values = new Map(
         Object.entries(cases[format]).map(([key, value]) => [
           key,
           format === "bytes" ? Buffer.from(`${value}`, "hex") : value,
         ]),
       );
-      assert.deepEqual(await theirs.getAll([...values.keys()]), [...values.values()]);
-      assert.deepEqual(
-        new Map((await collect(theirs.records(format).list())).map(({ sort, value }) => [sort, value])),
-        values,
-      );
+      for (const theirs of [bucketOf("java"), bucketOf("python")]) {
+        assert.deepEqual(await theirs.getAll([...values.keys()]), [...values.values()]);
+        const listed = await collect(theirs.records(format).list());
+        assert.deepEqual(new Map(listed.map(({ sort, value }) => [sort, value])), values);
+      }
       await ours.putAll(values);
       await ours.records(format).putAll(values);
     });

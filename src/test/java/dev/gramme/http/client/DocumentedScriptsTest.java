@@ -12,23 +12,19 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Runs the examples of docs/develop/other-languages.md while their first node is down. A comment {@code => x} is a line
+ * Runs the script in docs/develop/other-languages.md while its first node is down. A comment {@code => x} is a line
  * of output.
  */
 @Tag("slow")
 class DocumentedScriptsTest {
-    @ParameterizedTest
-    @CsvSource({"js,node", "python,python3"})
-    void the_example_prints_what_it_says(String language, String program, @TempDir Path directory) throws Exception {
-        Prerequisites.requirePrograms(program);
-        String code = matches(
-                        "(?s)```" + language + "\n(.*?)```",
-                        Files.readString(Path.of("docs/develop/other-languages.md")))
+    @Test
+    void the_example_prints_what_it_says(@TempDir Path directory) throws Exception {
+        Prerequisites.requirePrograms("node");
+        String code = matches("(?s)```js\n(.*?)```", Files.readString(Path.of("docs/develop/other-languages.md")))
                 .getFirst();
         for (String file : List.of("gramme.js", "package.json")) {
             Files.copy(Path.of("examples", file), directory.resolve(file));
@@ -36,13 +32,13 @@ class DocumentedScriptsTest {
         try (RestServer server = new RestServer(directory.resolve("data"));
                 FakeNode down = new FakeNode().answering(Reply.lost())) {
             Path script = Files.writeString(
-                    directory.resolve("example." + language),
+                    directory.resolve("example.js"),
                     code.replace("http://127.0.0.1:8081", down.url()).replace("http://127.0.0.1:8082", server.url()));
 
-            String printed = JavaScript.run(directory, List.of(program, script.toString()))
+            String printed = JavaScript.run(directory, List.of("node", script.toString()))
                     .printed();
 
-            assertThat(printed.lines()).isNotEmpty().containsExactlyElementsOf(matches("(?://|#) => (.*)", code));
+            assertThat(printed.lines()).isNotEmpty().containsExactlyElementsOf(matches("// => (.*)", code));
         }
     }
 

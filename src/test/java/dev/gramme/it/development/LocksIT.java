@@ -8,6 +8,7 @@ import dev.gramme.client.RequestFailedException;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,31 +39,37 @@ class LocksIT {
     }
 
     @Test
-    void twenty_contenders_never_commit_with_an_outdated_token_while_holders_and_nodes_are_paused_and_killed()
-            throws Exception {
+    void contenders_in_three_languages_never_commit_with_an_outdated_token_under_pauses_and_kills() throws Exception {
+        Python.require("httpx");
+        Path typescript = buildTypeScriptContenders();
         try (TestCluster cluster = TestCluster.start(directory, 3, "--partitions", "8");
                 Gramme gramme = Gramme.connect(cluster.node(3).url())) {
             Members.awaitComplete(cluster);
             gramme.ensure("locks", Map.of("consistency", "strong"));
             ledgers = gramme.bucket("locks", LockContenders.Ledger.class);
             ledgers.put("ledger", new LockContenders.Ledger(0, List.of()));
-            for (int i = 0; i < 4; i++) {
-                start(cluster);
-            }
+            start(javaContenders(cluster));
+            start(new ProcessBuilder("node", typescript.toString(), cluster.urls()));
+            start(Python.program("contenders.py", cluster.urls(), "threads"));
+            start(Python.program("contenders.py", cluster.urls(), "asyncio"));
             awaitCommits();
 
             signalHolder(0, "STOP");
             cluster.node(1).kill9();
-            awaitCommits();
-            Shell.run("kill", "-CONT", Long.toString(processes.getFirst().pid()));
-            awaitLog(0, "told of the loss", "ConditionFailedException");
+            resumeOutdatedHolder(0);
             cluster.node(1).start().awaitReady();
             Members.awaitAllUp(cluster);
+            for (int process = 1; process < processes.size(); process++) {
+                signalHolder(process, "STOP");
+                resumeOutdatedHolder(process);
+            }
 
-            signalHolder(1, "KILL");
+            signalHolder(2, "KILL");
             cluster.node(2).pause();
             awaitCommits();
             cluster.node(2).resume();
+            signalHolder(1, "KILL");
+            signalHolder(0, "KILL");
             awaitCommits();
 
             LockContenders.Ledger ledger = ledger();
@@ -70,15 +77,29 @@ class LocksIT {
         }
     }
 
-    private void start(TestCluster cluster) throws IOException {
-        processes.add(new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LockContenders.class.getName(),
-                        cluster.urls())
+    private Path buildTypeScriptContenders() throws IOException, InterruptedException {
+        Prerequisites.requirePrograms("node", "npm");
+        Workspace workspace = new Workspace(directory);
+        Path client = workspace.copy("clients/typescript");
+        String build =
+                "npm ci --ignore-scripts --no-audit --no-fund --prefer-offline && node_modules/.bin/tsc --noCheck";
+        workspace.run(new ProcessBuilder("sh", "-c", build).directory(client.toFile()));
+        return client.resolve("dist/test/contenders.js");
+    }
+
+    private static ProcessBuilder javaContenders(TestCluster cluster) {
+        return new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                System.getProperty("java.class.path"),
+                LockContenders.class.getName(),
+                cluster.urls());
+    }
+
+    private void start(ProcessBuilder contenders) throws IOException {
+        processes.add(contenders
                 .redirectErrorStream(true)
                 .redirectOutput(log(processes.size()).toFile())
                 .start());
@@ -93,8 +114,14 @@ class LocksIT {
         awaitLog(process, "holding at " + signal);
     }
 
+    private void resumeOutdatedHolder(int process) throws IOException, InterruptedException {
+        awaitCommits();
+        Shell.run("kill", "-CONT", Long.toString(processes.get(process).pid()));
+        awaitLog(process, "told of the loss", "ConditionFailed");
+    }
+
     private void awaitCommits() {
-        int goal = ledger().tokens().size() + 15;
+        int goal = ledger().tokens().size() + 10;
         Awaitility.await().atMost(SOON).until(() -> ledger().tokens().size() >= goal);
     }
 

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Writes and reads the awkward keys and values of clients/cases.json, as test/cases.ts does in TypeScript. */
+/** Writes and reads the awkward keys and values of clients/cases.json, as cases.ts and cases.py do. */
 final class SharedCases {
     static final Path FILE = Path.of("clients/cases.json").toAbsolutePath();
 
@@ -53,15 +53,16 @@ final class SharedCases {
 
     void writeInJava() {
         for (String kind : KINDS) {
-            gramme.configure("java-" + kind, Map.of("conflictPolicy", kind, "records", true));
-            gramme.configure("typescript-" + kind, Map.of("conflictPolicy", kind, "records", true));
+            for (String writer : List.of("java-", "typescript-", "python-")) {
+                gramme.configure(writer + kind, Map.of("conflictPolicy", kind, "records", true));
+            }
             formatsOf(kind).forEach(format -> format.write(gramme, "java-" + kind));
         }
     }
 
-    void assertWrittenInTypeScript() {
+    void assertWrittenIn(String language) {
         for (String kind : KINDS) {
-            formatsOf(kind).forEach(format -> format.assertStored(gramme, "typescript-" + kind));
+            formatsOf(kind).forEach(format -> format.assertStored(gramme, language + "-" + kind));
         }
     }
 

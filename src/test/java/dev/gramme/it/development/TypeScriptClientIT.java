@@ -73,7 +73,8 @@ class TypeScriptClientIT {
     }
 
     @Test
-    void both_languages_read_each_others_values_and_share_locks_and_limits() throws Exception {
+    void three_languages_read_each_others_values_and_share_locks_and_limits() throws Exception {
+        Python.require("httpx");
         try (Gramme gramme = Gramme.connect(cluster.urls())) {
             SharedCases cases = new SharedCases(gramme);
             cases.writeInJava();
@@ -84,9 +85,14 @@ class TypeScriptClientIT {
             RateLimiter limiter = gramme.rateLimiter("java-strong", 2, Duration.ofHours(1));
             assertThat(limiter.tryAcquire("Zoë").allowed()).isTrue();
 
+            long token = Long.parseLong(runPythonCases("write").strip());
             run(client, "node dist/test/cases.js '" + SharedCases.FILE + "' " + released.token());
+            runPythonCases("read");
 
-            cases.assertWrittenInTypeScript();
+            cases.assertWrittenIn("typescript");
+            cases.assertWrittenIn("python");
+            assertThat(token).as("from the same counter").isBetween(released.token() + 1, released.token() + 100);
+            assertThat(limiter.tryAcquire("used up by Python").allowed()).isFalse();
             assertThat(held.isHeld()).isTrue();
             assertThat(locks.tryAcquire("Tür/🔒")).isEmpty();
             assertThat(limiter.tryAcquire("Zoë").allowed()).isFalse();
@@ -127,6 +133,12 @@ class TypeScriptClientIT {
             assertThat(browsers.getFirst().send("POST", "/logout").statusCode()).isEqualTo(204);
             assertThat(browsers.getFirst().send("POST", "/visit").statusCode()).isEqualTo(401);
         }
+    }
+
+    private static String runPythonCases(String step) throws Exception {
+        ProcessBuilder python = Python.program("cases.py", step, SharedCases.FILE.toString());
+        python.environment().put("GRAMME_URL", cluster.urls());
+        return workspace.run(python);
     }
 
     private static void logInAndVisit(ExpressInstances instances, List<ExpressInstances.Browser> browsers)

@@ -35,7 +35,8 @@ final class Workspace {
         Path source = Path.of(name);
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (!("/" + source.relativize(file)).matches(".*/(target|dist|node_modules)/.*")) {
+                if (!("/" + source.relativize(file))
+                        .matches(".*/(target|dist|node_modules|__pycache__|[.]venv|[.].*_cache)/.*")) {
                     Files.createDirectories(directory.resolve(file).getParent());
                     Files.copy(file, directory.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
                 }

@@ -37,9 +37,9 @@ class ReleaseScriptsTest {
         mkdir dev && echo classes >dev/client.jar && echo project >dev/client.pom
         for cpu in amd64 arm64; do
           mkdir $cpu
-          touch $cpu/gramme-98.7.6-{native,jvm}-linux-$cpu.tar.gz
+          touch $cpu/gramme-98.7.6-{native,jvm}-linux-$cpu.tar.gz $cpu/gramme_client-98.7.6-py3-none-any.whl
           zip -qr $cpu/gramme-98.7.6-clients.zip dev
-          (cd $cpu && sha256sum gramme-* >SHA256SUMS)
+          (cd $cpu && sha256sum gramme* >SHA256SUMS)
         done
         """;
 
@@ -65,6 +65,7 @@ class ReleaseScriptsTest {
         run(".ci/release/set-version.sh 99.0.0-SNAPSHOT");
 
         assertThat(pom).content().contains("\n  <version>99.0.0-SNAPSHOT<").endsWith(library);
+        assertThat(checkout.resolve("clients/python/pyproject.toml")).content().contains("version = \"99.0.0.dev0\"");
         // The Spring Boot application gets the version from its test.
         assertThat(
                         run(
@@ -138,6 +139,7 @@ class ReleaseScriptsTest {
                         "--tag image:98.7.6-native image:98.7.6-native-amd64 image:98.7.6-native-arm64",
                         "gh release create v98.7.6",
                         "Bearer token",
+                        "py3-none-any.whl: OK",
                         "jvm-linux-amd64.tar.gz: OK",
                         "jvm-linux-arm64.tar.gz: OK");
     }
