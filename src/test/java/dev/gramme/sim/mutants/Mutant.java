@@ -247,17 +247,15 @@ enum Mutant {
             "truncated files", DeletedValuesStayDeleted.class, DiskMutants.UsesVersionsFromBeforePurges::new),
     IGNORES_CHECKSUMS("bits flip in files", ValuesAreAsWritten.class, DiskMutants.IgnoresChecksums::new),
     BACKS_UP_A_MINORITY(
-            "network splits and isolated nodes",
+            "a snapshot restored twice + SLOW_READS + LATE_TIMERS + SMALL_PAGES + ITEMS",
             CompleteBackupsHaveEverything.class,
             BackupMutants.CountsMinority::new),
     BACKS_UP_INCOMPLETE_COPIES(
-            "disks wiped one after another",
+            "a snapshot restored twice + SLOW_READS + LATE_TIMERS + SMALL_PAGES + ITEMS",
             CompleteBackupsHaveEverything.class,
             BackupMutants.CountsIncompleteCopies::new),
     BACKS_UP_ONE_PAGE_OF_HINTS(
-            "isolated nodes and weak quorums",
-            CompleteBackupsHaveEverything.class,
-            BackupMutants.ReadsOneHintPage::new),
+            "a member misses new buckets", CompleteBackupsHaveEverything.class, BackupMutants.ReadsOneHintPage::new),
     BACKS_UP_FOREIGN_VOLUMES(
             "foreign volumes", CompleteBackupsHaveEverything.class, BackupMutants.IgnoresClusterIds::new),
     BACKS_UP_ONE_CATALOGUE(

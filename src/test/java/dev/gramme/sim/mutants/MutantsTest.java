@@ -24,6 +24,8 @@ class MutantsTest {
      */
     private static final Map<Mutant, Long> LIKELY_SEEDS = Map.ofEntries(
             Map.entry(Mutant.TRUSTS_UNCHECKED_CLOCK, 2L),
+            Map.entry(Mutant.BACKS_UP_A_MINORITY, 30L),
+            Map.entry(Mutant.BACKS_UP_INCOMPLETE_COPIES, 30L),
             Map.entry(Mutant.ADOPTS_LOCKS, 2L),
             Map.entry(Mutant.PAGES_ONLY_FORWARDS, 2L),
             Map.entry(Mutant.IGNORES_CHECKSUMS, 2L),
