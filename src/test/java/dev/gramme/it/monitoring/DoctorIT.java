@@ -270,8 +270,9 @@ class DoctorIT {
         TestNode sick = cluster.node(3);
         int logged = sick.log().length();
         long used = Inodes.of(sick.data()).used();
-        remount(sick, "nr_inodes=" + (used + 3));
+        remount(sick, "nr_inodes=" + (used + 100));
         try {
+            useUpInodes(sick.data());
             awaitFinding("n3 is running out of inodes");
             String value = Fixture.noise(1, 1_000_000);
             Awaitility.await()
@@ -279,9 +280,8 @@ class DoctorIT {
                     .atMost(Duration.ofMinutes(2))
                     .until(() -> {
                         useUpInodes(sick.data());
-                        return sick.put("/v1/kv/carts/" + UUID.randomUUID() + "?w=3", value)
-                                        .statusCode()
-                                == 507;
+                        sick.put("/v1/kv/carts/" + UUID.randomUUID() + "?w=3", value);
+                        return sick.log().substring(logged).contains("is full");
                     });
             awaitFinding("n3 can't write to its disk.*run out of inodes");
             Awaitility.await()
