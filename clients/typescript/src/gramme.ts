@@ -2,6 +2,8 @@ import { CALL_OPTIONS, type CallOptions, checkOptions } from "./arguments.js";
 import { Bucket } from "./bucket.js";
 import { Locks, type LocksOptions } from "./coordination/locks.js";
 import { type RateLimit, RateLimiter } from "./coordination/rate-limiter.js";
+import { Waiters } from "./coordination/waiters.js";
+import type { Window } from "./coordination/window.js";
 import { type BucketOptions, Keyspace } from "./keyspace.js";
 import { type BucketProperties, Properties } from "./properties.js";
 import { Transaction } from "./transaction.js";
@@ -16,6 +18,8 @@ export function connect(urls: Urls | undefined, options: ClientOptions = {}): Gr
 export class Gramme {
   readonly #transport: Transport;
   readonly #properties: Properties;
+  readonly #waiters = new Waiters();
+  readonly #windows = new Map<string, Window>();
 
   constructor(urls: Urls | undefined, options: ClientOptions = {}) {
     this.#transport = new Transport(urls, options);
@@ -53,11 +57,11 @@ export class Gramme {
   }
 
   locks(strongBucket: string, options: LocksOptions = {}): Locks {
-    return new Locks(this.#keyspace(strongBucket), options);
+    return new Locks(this.#keyspace(strongBucket), this.#waiters, options);
   }
 
   rateLimiter(strongBucket: string, limit: RateLimit): RateLimiter {
-    return new RateLimiter(this.#keyspace(strongBucket), limit);
+    return new RateLimiter(this.#keyspace(strongBucket), this.#windows, limit);
   }
 
   /** Ends followers, releases locks, and waits for the calls in flight. An idle client does not keep a process alive. */

@@ -38,7 +38,7 @@ test("locks and limits are shared", async () => {
   const locks = gramme.locks("java-strong", { leaseSeconds: 3_600 });
   assert.equal(await locks.tryAcquire("held by Java"), undefined);
   // The process ends without releasing it.
-  const { token } = await locks.acquire("Tür/🔒");
+  const { token } = (await locks.acquire("Tür/🔒")).unref();
   assert.ok(token > Number(javaToken) && token < Number(javaToken) + 100, "it comes from the same counter");
   const verdict = await gramme.rateLimiter("java-strong", { limit: 2, windowSeconds: 3_600 }).tryAcquire("Zoë");
   assert.deepEqual([verdict.allowed, verdict.remaining], [true, 0]);

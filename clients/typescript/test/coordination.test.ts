@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { test } from "node:test";
-import { ConditionFailedError, connect, LockBusyError, LockLostError } from "../src/index.js";
+import { promisify } from "node:util";
+import { ConditionFailedError, connect, type Lock, LockBusyError, LockLostError } from "../src/index.js";
 import {
   answering,
   clusterUrls,
@@ -10,17 +13,19 @@ import {
   hangingUp,
   KINDS,
   newBucket,
+  silent,
   until,
 } from "./support.js";
 
 const gramme = connect(clusterUrls(), { timeoutMillis: 60_000 });
+const other = connect(clusterUrls(), { timeoutMillis: 60_000 });
 const WAIT = { waitMillis: 60_000 };
 
 test("twenty contenders hold a lock one at a time, with rising tokens", async () => {
   const name = await newBucket(KINDS.strong);
   const log = gramme.bucket<number[]>(name);
-  await concurrently(20, () =>
-    gramme.locks(name).withLock(
+  await concurrently(20, (index) =>
+    (index % 2 ? gramme : other).locks(name).withLock(
       "job",
       async (lock) => {
         await gramme
@@ -60,8 +65,50 @@ test("a lock renews itself, and a holder that is cut off is told and can't commi
 
 test("work that blocks the event loop beyond the lease does not succeed", async () => {
   const locks = gramme.locks(await newBucket(KINDS.strong), { leaseSeconds: 1 });
-  const block = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 950);
-  await assert.rejects(locks.withLock("job", block, WAIT), LockLostError);
+  const work = ({ lost }: Lock) => {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 950);
+    assert.ok(lost.aborted);
+  };
+  await assert.rejects(locks.withLock("job", work, WAIT), LockLostError);
+});
+
+test("the waiters of a client take turns without polling, also if one gives up", async (t) => {
+  const [name, proxy] = [await newBucket(KINDS.strong), await fakeNode(t, forwarding())];
+  const [client, stop] = [connect(proxy.url, { discovery: false }), new AbortController()];
+  const holders: number[] = [];
+  const all = Array.from({ length: 8 }, (_, index) =>
+    client
+      .locks(name)
+      .withLock("job", () => holders.push(index), { ...WAIT, signal: index === 1 ? stop.signal : undefined }),
+  );
+  stop.abort();
+  await Promise.allSettled(all);
+  assert.deepEqual(holders, [0, 2, 3, 4, 5, 6, 7]);
+  assert.ok(proxy.requests.length <= 5 * holders.length, `${proxy.requests.length} requests`);
+});
+
+test("withLock does not wait for the release of a lost lock", async (t) => {
+  const [name, proxy] = [await newBucket(KINDS.strong), await fakeNode(t, forwarding())];
+  const locks = connect(proxy.url, { discovery: false }).locks(name, { leaseSeconds: 1 });
+  const work = ({ lost }: Lock) => {
+    proxy.handler = silent;
+    proxy.requests.length = 0;
+    return once(lost, "abort");
+  };
+  const isRelease = ({ method }: { method?: string | undefined }) => method === "DELETE";
+  await assert.rejects(locks.withLock("job", work, WAIT), LockLostError);
+  assert.ok(!proxy.requests.some(isRelease));
+  await until(() => proxy.requests.some(isRelease));
+});
+
+test("a held lock keeps its process alive", async () => {
+  const script = `
+    const client = require(process.argv[1]).connect(process.env.GRAMME_URL);
+    client.locks(process.argv[2]).acquire("job").then((lock) => {
+      setTimeout(() => lock.release().then(() => console.log("released")), 300).unref();
+    });`;
+  const words = ["-e", script, require.resolve("../src/index.js"), await newBucket(KINDS.strong)];
+  assert.equal((await promisify(execFile)(process.execPath, words)).stdout, "released\n");
 });
 
 test("a grant that comes after an abort is released", async (t) => {
@@ -111,6 +158,31 @@ test("a limit of 5 admits exactly 5 of 30 concurrent callers", async () => {
     const { allowed, remaining } = await limiter.tryAcquire("bob", { permits });
     assert.deepEqual([allowed, remaining], expected);
   }
+});
+
+test("500 concurrent calls of four clients share a few requests, and each permit is given once", async (t) => {
+  const [name, proxy] = [await newBucket(KINDS.strong), await fakeNode(t, forwarding())];
+  const verdicts = await concurrently(4, () => {
+    const client = connect(proxy.url, { discovery: false });
+    return concurrently(125, () => client.rateLimiter(name, { limit: 300, windowSeconds: 600 }).tryAcquire("ann"));
+  });
+  const allowed = verdicts.flat().filter(({ allowed }) => allowed);
+  assert.equal(allowed.length, 300);
+  assert.deepEqual(await gramme.bucket(name).get("rate:600:ann"), { used: 300 });
+  assert.ok(proxy.requests.length < 60, `${proxy.requests.length} requests`);
+});
+
+test("a caller that gives up uses no permit, and does not disturb the others", async () => {
+  const limiter = gramme.rateLimiter(await newBucket(KINDS.strong), { limit: 5, windowSeconds: 600 });
+  const stop = new AbortController();
+  const aborted = limiter.tryAcquire("ann", { signal: stop.signal });
+  const others = Promise.all([3, 3, 2].map((permits) => limiter.tryAcquire("ann", { permits })));
+  stop.abort();
+  await assert.rejects(aborted, { name: "AbortError" });
+  assert.deepEqual(
+    (await others).map(({ allowed, remaining }) => `${allowed} ${remaining}`),
+    ["true 2", "false 2", "true 0"],
+  );
 });
 
 test("refused calls do not prolong a window", async () => {

@@ -84,10 +84,10 @@ export class Lease {
     if (this.#etag) await this.#send(this.keyspace.operation("delete", this.#key, { ifMatch: this.#etag }));
   }
 
-  /** Returns undefined if the condition fails or the key has no value. */
+  /** Returns undefined if the condition fails or the key has no value. An answer after the lease is of no use. */
   async #send(
     operation: Operation,
-    call = new Call(this.keyspace.transport.timeoutMillis),
+    call = new Call(Math.min(this.keyspace.transport.timeoutMillis, 1_000 * this.seconds)),
   ): Promise<Answer | undefined> {
     // A holder must not lose its lock in the queue behind its own work.
     const answer = await this.keyspace

@@ -1,6 +1,6 @@
 import { LockLostError } from "../errors.js";
 import type { Operation } from "../operation.js";
-import { onAbort } from "../transport/call.js";
+import { Call, onAbort } from "../transport/call.js";
 import type { Transport } from "../transport/transport.js";
 import type { Lease } from "./lease.js";
 
@@ -10,8 +10,10 @@ const RENEWALS_PER_LEASE = 3;
 
 /** Lets a transaction test the lock. */
 export const GUARD = Symbol("guard");
+/** Lets the next waiter of this client start when the lock is released or lost. */
+export const ENDED = Symbol("ended");
 
-/** A lock that this process has acquired. It renews itself until it is released or lost. */
+/** A lock of this process. It renews itself, and keeps the process alive, until it is released or lost. */
 export class Lock {
   /** The fencing token, which is higher than that of every earlier holder. */
   readonly token: number;
@@ -24,15 +26,20 @@ export class Lock {
   #validUntilMillis = 0;
   #renewalFailure: unknown;
   #released: Promise<void> | undefined;
+  #end = () => {};
+  readonly [ENDED] = new Promise<void>((resolve) => {
+    this.#end = resolve;
+  });
 
   /** @param renewedMillis when the last successful renewal was sent, on the monotonic clock */
   constructor(transport: Transport, lease: Lease, token: number, renewedMillis: number) {
     this.token = token;
     this.#transport = transport;
     this.#lease = lease;
-    this.#renewals = setInterval(() => this.#renew(), (1_000 * lease.seconds) / RENEWALS_PER_LEASE).unref();
+    this.#renewals = setInterval(() => this.#renew(), (1_000 * lease.seconds) / RENEWALS_PER_LEASE);
     this.#ignoreClosing = onAbort(transport.closing, () => this.#lose("the client was closed"));
     this.#extend(renewedMillis);
+    beforeEachTest(this.#lost.signal, () => this.isHeld);
   }
 
   /** Aborts with a `LockLostError` if the lock is lost. Pass it to the work that the lock protects. */
@@ -50,12 +57,25 @@ export class Lock {
     return this.#lease.guard;
   }
 
-  /** May be called again. If it fails, the lock ends with its lease. */
+  /** Lets the process exit while it holds the lock, which then ends with its lease. */
+  unref(): this {
+    this.#renewals.unref();
+    return this;
+  }
+
+  /** May be called again. If it fails, the lock ends with its lease, so it waits no longer than that. */
   release(): Promise<void> {
+    return this.#release(this.#validUntilMillis - performance.now());
+  }
+
+  #release(waitMillis: number): Promise<void> {
+    if (this.#released) return this.#released;
     clearInterval(this.#renewals);
     clearTimeout(this.#expiry);
     this.#ignoreClosing();
-    this.#released ??= this.#transport.track(this.#lease.release());
+    const request = this.#transport.track(this.#lease.release());
+    this.#released = waitMillis > 0 ? new Call(waitMillis).race(request, waitMillis) : Promise.resolve();
+    this.#released.then(this.#end, this.#end);
     return this.#released;
   }
 
@@ -83,9 +103,21 @@ export class Lock {
 
   #lose(why: string): void {
     if (this.#released) return;
-    void this.release();
+    void this.#release(0);
     this.#lost.abort(
       new LockLostError(`the lock ${this.#lease.name} is lost: ${why}`, { cause: this.#renewalFailure }),
     );
+  }
+}
+
+/** Runs `update` whenever somebody asks the signal for its state. */
+function beforeEachTest(signal: AbortSignal, update: () => unknown): void {
+  for (const name of ["aborted", "reason", "throwIfAborted"]) {
+    Object.defineProperty(signal, name, {
+      get() {
+        update();
+        return Reflect.get(AbortSignal.prototype, name, signal);
+      },
+    });
   }
 }

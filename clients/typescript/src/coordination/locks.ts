@@ -3,7 +3,8 @@ import { ignoreOutage, LockBusyError } from "../errors.js";
 import type { Keyspace } from "../keyspace.js";
 import { Call } from "../transport/call.js";
 import { Lease } from "./lease.js";
-import { Lock } from "./lock.js";
+import { ENDED, Lock } from "./lock.js";
+import { MAX_POLL_MILLIS, type Place, type Waiters } from "./waiters.js";
 
 export interface LocksOptions {
   /** How long a lock outlives a holder that has crashed: 30 by default. */
@@ -17,16 +18,18 @@ export interface AcquireOptions {
   signal?: AbortSignal | undefined;
 }
 
-const [FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS] = [10, 250];
+const FIRST_POLL_MILLIS = 10;
 
-/** The locks in a strong bucket. They are neither fair nor reentrant. */
+/** The locks in a strong bucket. They are not reentrant, and fair only among the callers of one client. */
 export class Locks {
   readonly #keyspace: Keyspace<unknown>;
+  readonly #waiters: Waiters;
   readonly #leaseSeconds: number;
 
-  constructor(keyspace: Keyspace<unknown>, options: LocksOptions) {
+  constructor(keyspace: Keyspace<unknown>, waiters: Waiters, options: LocksOptions) {
     checkOptions(options, ["leaseSeconds"]);
     this.#keyspace = keyspace;
+    this.#waiters = waiters;
     this.#leaseSeconds = wholeNumber(
       "leaseSeconds",
       options.leaseSeconds ?? 30,
@@ -65,16 +68,34 @@ export class Locks {
     const { waitMillis = 0, signal } = options;
     if (waitMillis !== Infinity) wholeNumber("waitMillis", waitMillis, 0);
     const wait = new Call(waitMillis, signal, this.#keyspace.transport.closing);
+    const place = this.#waiters.join(`${this.#keyspace.bucket}/${name}`);
+    let lock: Lock | undefined;
+    try {
+      lock = await this.#contend(name, wait, place);
+      return lock;
+    } finally {
+      if (lock) void lock[ENDED].then(place.leave);
+      else place.leave();
+    }
+  }
+
+  async #contend(name: string, wait: Call, { turn }: Place): Promise<Lock | undefined> {
+    // A waiter whose time ends before its turn still makes one attempt.
+    const isFirst = !turn || (await wait.race(turn, wait.leftMillis));
     for (let round = 0; ; round++) {
       wait.throwIfAborted();
       try {
-        const lock = await this.#attempt(new Lease(this.#keyspace, name, this.#leaseSeconds), wait, round > 0);
+        const lock = await this.#attempt(
+          new Lease(this.#keyspace, name, this.#leaseSeconds),
+          wait,
+          round > 0 || !isFirst,
+        );
         if (lock || wait.leftMillis <= 0) return lock;
       } catch (error) {
         if (wait.leftMillis <= 0) throw error;
         ignoreOutage(error);
       }
-      await wait.pause((Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS * 2 ** round) * (1 + Math.random())) / 2);
+      await wait.pause((Math.min(MAX_POLL_MILLIS, FIRST_POLL_MILLIS * 2 ** round) * (1 + Math.random())) / 2);
     }
   }
 

@@ -1,9 +1,20 @@
-import { callbackify, isDeepStrictEqual, promisify } from "node:util";
+import { callbackify } from "node:util";
 import { type SessionData, Store } from "express-session";
 import { checkOptions, wholeNumber } from "../arguments.js";
-import type { Bucket } from "../bucket.js";
+import { type Bucket, KEYSPACE } from "../bucket.js";
 import type { Gramme } from "../gramme.js";
+import type { Transport } from "../transport/transport.js";
+import { KeyOrder } from "./order.js";
 import { checkClient, lazily, ttlSecondsOf } from "./setup.js";
+import {
+  fromStored,
+  haveSameCookie,
+  marginOf,
+  merge,
+  SESSION_FORMAT,
+  type StoredSession,
+  toStored,
+} from "./stored-session.js";
 
 export interface SessionStoreOptions {
   client: Gramme;
@@ -11,36 +22,44 @@ export interface SessionStoreOptions {
   bucket?: string | undefined;
   /** How long a session outlives its last request if its cookie has no `maxAge`: a day by default. */
   ttlSeconds?: number | undefined;
+  /** Whether only a change prolongs a session, which saves a write for each other request. */
+  disableTouch?: boolean | undefined;
 }
 
 type Callback<T = void> = (error: unknown, result?: T) => void;
+// biome-ignore lint/suspicious/noConfusingVoidType: subclasses override these methods as express-session declares them
+type Result<T = void> = Promise<T> | void;
+type SessionList = (SessionData & { id: string })[] & Record<string, SessionData>;
 
 /**
  * A store for express-session. A request saves only the attributes that it has changed, so concurrent requests keep each
- * other's. It saves them only if the session still exists, so a late request can't undo a logout.
+ * other's. It saves them only if the session still exists, so a late request can't undo a logout. Without a callback,
+ * each method returns a promise.
  */
 export class GrammeSessionStore extends Store {
-  readonly #bucket: () => Promise<Bucket<SessionData>>;
+  readonly #bucket: () => Promise<Bucket<StoredSession | null>>;
+  readonly #transport: Transport;
+  readonly #order: KeyOrder;
   readonly #ttlSeconds: number;
+  readonly #disableTouch: boolean;
   /** What each session object held when it was loaded or last saved. */
-  readonly #originals = new WeakMap<SessionData, { id: string; session: SessionData }>();
+  readonly #originals = new WeakMap<SessionData, { id: string; session: StoredSession }>();
 
   constructor(options: SessionStoreOptions) {
     super();
-    checkOptions(options, ["client", "bucket", "ttlSeconds"]);
-    const { client, bucket = "express-sessions", ttlSeconds = 86_400 } = options;
+    checkOptions(options, ["client", "bucket", "ttlSeconds", "disableTouch"]);
+    const { client, bucket = "express-sessions", ttlSeconds = 86_400, disableTouch = false } = options;
     checkClient(client);
-    const sessions = client.bucket<SessionData>(bucket);
+    const sessions = client.bucket(bucket, { format: SESSION_FORMAT });
+    this.#transport = sessions[KEYSPACE].transport;
+    this.#order = new KeyOrder(this.#transport, this.#transport.timeoutMillis);
     this.#ttlSeconds = wholeNumber("ttlSeconds", ttlSeconds, 1);
+    this.#disableTouch = disableTouch;
     this.#bucket = lazily(() => client.ensure(bucket, { consistency: "strong" }).then(() => sessions));
   }
 
-  override get(id: string, callback: Callback<SessionData | null>): void {
-    this.#run(callback, async (bucket) => {
-      const session = await bucket.get(id);
-      if (session) this.#originals.set(session, { id, session: copyOf(session) });
-      return session ?? null;
-    });
+  override get(id: string, callback?: Callback<SessionData | null>): Result<SessionData | null> {
+    return answer(callback, () => this.#order.run("read", id, () => this.#load(id)));
   }
 
   /** express-session copies what `get` has returned into the object that it later passes to `set`. */
@@ -51,51 +70,103 @@ export class GrammeSessionStore extends Store {
     return session;
   }
 
-  override set(id: string, given: SessionData, callback?: Callback): void {
-    this.#run(callback, async (bucket) => {
-      const [session, original] = [copyOf(given), this.#originals.get(given)];
-      const ttlSeconds = (saved: SessionData) => ttlSecondsOf(this.#leftMillis(saved));
-      if (this.#leftMillis(session) <= 0) await bucket.delete(id);
-      else if (original?.id !== id) await bucket.put(id, session, { ttlSeconds: ttlSeconds(session) });
-      else await bucket.update(id, (stored) => stored && merge(original.session, session, stored), { ttlSeconds });
-      this.#originals.set(given, { id, session });
+  override set(id: string, given: SessionData, callback?: Callback): Result {
+    return answer(callback, async () => {
+      const session = toStored(given);
+      await this.#order.run("write", id, () => this.#save(id, given, session));
     });
   }
 
-  override touch(id: string, session: SessionData, callback?: Callback): void {
-    this.#run(callback, async (bucket) => {
-      const original = this.#originals.get(session)?.session;
+  override touch(id: string, given: SessionData, callback?: Callback): Result {
+    return answer(callback, async () => {
+      if (this.#disableTouch) return;
+      const [session, original] = [toStored(given), this.#originalOf(id, given)];
+      if (original && marginOf(original) > 0 && haveSameCookie(original, session)) {
+        const ttlSeconds = this.#ttlSecondsOf(session);
+        await this.#order.run("renewal", id, async () => (await this.#bucket()).renew(id, { ttlSeconds }));
+        return;
+      }
       // express-session does not count a new `maxAge` as a change.
-      if (original && settingsOf(original) !== settingsOf(copyOf(session)))
-        await promisify(this.set).call(this, id, session);
-      else await bucket.renew(id, { ttlSeconds: ttlSecondsOf(this.#leftMillis(session)) });
+      await this.#order.run("write", id, async () => {
+        if (this.#originalOf(id, given)) return this.#save(id, given, session);
+        const found = await this.#load(id);
+        if (found) await this.#save(id, found, { ...found, cookie: session.cookie ?? found.cookie });
+      });
     });
   }
 
-  override destroy(id: string, callback?: Callback): void {
-    this.#run(callback, (bucket) => bucket.delete(id));
+  override destroy(id: string, callback?: Callback): Result {
+    return answer(callback, () => this.#order.run("write", id, async () => (await this.#bucket()).delete(id)));
   }
 
-  override all(callback: Callback<Record<string, SessionData>>): void {
-    this.#run(callback, async (bucket) => {
-      const entries: [string, SessionData][] = [];
-      for await (const { key, value } of bucket.list()) entries.push([String(key), value]);
-      return Object.fromEntries(entries);
+  /** Gives an array of the sessions, each with its `id`. */
+  override all(callback?: Callback<SessionList>): Result<SessionList> {
+    return answer(callback, async () => {
+      const entries = await this.#list((id, session) => [id, session] as const);
+      const all = entries.map(([id, session]) => ({ ...session, id })) as SessionList;
+      // Client 0.6 gave its callback an object by id, so `all[id]` and `Object.entries(all)` keep their results.
+      if (callback && entries.every(([id]) => !(id in all) && !/^\d{1,10}$/.test(id))) {
+        for (const index of entries.keys()) Object.defineProperty(all, index, { enumerable: false });
+        Object.assign(all, Object.fromEntries(entries));
+      }
+      return all;
     });
   }
 
-  override length(callback: Callback<number>): void {
-    this.#run(callback, async (bucket) => {
-      let count = 0;
-      for await (const { entries } of bucket.list().pages()) count += entries.length;
-      return count;
+  ids(callback?: Callback<string[]>): Result<string[]> {
+    return answer(callback, () => this.#list((id) => id));
+  }
+
+  override length(callback?: Callback<number>): Result<number> {
+    return answer(callback, async () => (await this.#list(() => null)).length);
+  }
+
+  override clear(callback?: Callback): Result {
+    return answer(callback, async () => {
+      await this.#order.drained();
+      await (await this.#bucket()).deleteAll({ all: true });
     });
   }
 
-  override clear(callback?: Callback): void {
-    this.#run(callback, async (bucket) => {
-      await bucket.deleteAll({ all: true });
-    });
+  async #load(id: string): Promise<SessionData | null> {
+    const stored = await (await this.#bucket()).read(id);
+    if (!stored?.value) return null;
+    const session = this.#unlessExpired(stored.value, stored.expires);
+    if (session) this.#originals.set(session, { id, session: stored.value });
+    return session;
+  }
+
+  async #save(id: string, given: SessionData, session: StoredSession): Promise<void> {
+    const [bucket, original] = [await this.#bucket(), this.#originalOf(id, given)];
+    const ttlSeconds = (saved: StoredSession | null) => this.#ttlSecondsOf(saved ?? session);
+    if (this.#leftMillis(session) <= 0) await bucket.delete(id);
+    else if (!original) await bucket.put(id, session, { ttlSeconds: ttlSeconds(session) });
+    else await bucket.update(id, (stored) => (stored ? merge(original, session, stored) : undefined), { ttlSeconds });
+    // An object that belongs to no request and was never loaded replaces the session each time.
+    if (original || "req" in given) this.#originals.set(given, { id, session });
+  }
+
+  async #list<T>(pick: (id: string, session: SessionData) => T): Promise<T[]> {
+    await this.#order.drained();
+    const picked: T[] = [];
+    for await (const { key, value, expires } of (await this.#bucket()).list()) {
+      const session = value && this.#unlessExpired(value, expires);
+      if (session) picked.push(pick(String(key), session));
+    }
+    return picked;
+  }
+
+  #originalOf(id: string, session: SessionData): StoredSession | undefined {
+    const original = this.#originals.get(session);
+    return original?.id === id ? original.session : undefined;
+  }
+
+  #unlessExpired(stored: StoredSession, expires: Date | undefined): SessionData | null {
+    return fromStored(stored, (expires?.getTime() ?? Infinity) - this.#transport.nowMillis);
+  }
+
+  #ttlSecondsOf(session: StoredSession): number {
+    return ttlSecondsOf(this.#leftMillis(session) + marginOf(session));
   }
 
   /** The stored `expires` is outdated after a `touch`, so it counts only if there is no `maxAge`. */
@@ -103,29 +174,12 @@ export class GrammeSessionStore extends Store {
     if (typeof cookie?.originalMaxAge === "number") return cookie.originalMaxAge;
     return cookie?.expires ? new Date(cookie.expires).getTime() - Date.now() : 1_000 * this.#ttlSeconds;
   }
-
-  #run<T>(callback: Callback<T> | undefined, work: (bucket: Bucket<SessionData>) => Promise<T>): void {
-    const warn = (error: Error | null) => error && process.emitWarning(error);
-    callbackify<T>(() => this.#bucket().then(work))(callback ?? warn);
-  }
 }
 
-/** express-session defines a session's content by `JSON.stringify`, which turns a `Date` into a string. */
-function copyOf(session: SessionData): SessionData {
-  return JSON.parse(JSON.stringify(session));
-}
-
-/** Returns what the application may have changed in a cookie. express-session's own updates shift it by milliseconds. */
-function settingsOf({ cookie }: SessionData): string {
-  const maxAge = cookie?.originalMaxAge;
-  return JSON.stringify({ ...cookie, expires: null, originalMaxAge: maxAge && Math.round(maxAge / 1_000) });
-}
-
-/** Applies the differences between `original` and `edited` to `stored`. */
-function merge(original: SessionData, edited: SessionData, stored: SessionData): SessionData {
-  const before = new Map(Object.entries(original));
-  const changed = Object.entries(edited).filter(([name, value]) => !isDeepStrictEqual(value, before.get(name)));
-  const kept = Object.entries(stored).filter(([name]) => Object.hasOwn(edited, name) || !before.has(name));
-  const hasOtherCookie = settingsOf(edited) === settingsOf(original) && settingsOf(stored) !== settingsOf(original);
-  return { ...Object.fromEntries([...kept, ...changed]), cookie: hasOtherCookie ? stored.cookie : edited.cookie };
+function answer<T>(callback: Callback<T> | undefined, work: () => Promise<T>): Result<T> {
+  if (callback) return callbackify<T>(work)(callback);
+  const result = work();
+  // `req.session.destroy()` drops the promise, whose failure must not end the process.
+  result.catch((error) => process.emitWarning(error));
+  return result;
 }

@@ -1,9 +1,12 @@
 import { createHash } from "node:crypto";
 import { EventEmitter } from "node:events";
 import { type CallOptions, checkOptions, percentEncode, wholeNumber } from "../arguments.js";
-import type { Bucket } from "../bucket.js";
-import { GrammeError } from "../errors.js";
+import { type Bucket, KEYSPACE } from "../bucket.js";
 import type { Gramme } from "../gramme.js";
+import { Call } from "../transport/call.js";
+import { Slots } from "../transport/slots.js";
+import { CircuitBreaker } from "./breaker.js";
+import { KeyOrder } from "./order.js";
 import { checkClient, lazily, ttlSecondsOf } from "./setup.js";
 
 export interface KeyvStoreOptions {
@@ -15,17 +18,30 @@ export interface KeyvStoreOptions {
 }
 
 const MAX_KEY_BYTES = 1_024;
+/** The rest of a burst waits here, where it does not use up its timeout and pass for an outage. */
+const [MAX_IN_FLIGHT, MAX_WAIT_MILLIS] = [64, 60_000];
+/** What follows the prefix: a key, or for a long one its hash. `NAME` and that hash has the long key, for `iterator`. */
+const [PLAIN, HASHED, NAME] = ["=", "#", "?"];
 
-/** A store for Keyv 5. During an outage, `get` and `set` fail at once, while a probe looks for its end. */
+interface UnsentSet {
+  value: unknown;
+  ttlMillis: number | undefined;
+  stored: Promise<void>;
+}
+
+/** A store for Keyv 5 and 6. During an outage, `get` and `set` fail at once, while a probe looks for its end. */
 export class GrammeKeyvStore extends EventEmitter {
-  /** Keyv sets it. */
+  /** Keyv 5 sets it. Keyv 6 puts its namespace into the keys instead. */
   namespace?: string;
-  /** Keyv's interface requires it. */
-  readonly opts = {};
+  /** Keyv 5 offers `iterator` only for the dialects on its list. */
+  readonly opts: object = { dialect: "etcd" };
   readonly #bucket: () => Promise<Bucket<unknown>>;
   readonly #call: CallOptions;
-  #outage: GrammeError | undefined;
-  #isProbing = false;
+  readonly #order: KeyOrder;
+  readonly #slots = new Slots(MAX_IN_FLIGHT);
+  readonly #breaker = new CircuitBreaker(async () => (await this.#bucket()).get(`probe ${Math.random()}`, this.#call));
+  /** The set at the end of each key's line. Later gets and sets share it, so the line of a hot key stays short. */
+  readonly #unsent = new Map<string, UnsentSet>();
 
   constructor(options: KeyvStoreOptions) {
     super();
@@ -34,6 +50,7 @@ export class GrammeKeyvStore extends EventEmitter {
     checkClient(client);
     const entries = client.bucket(bucket);
     this.#call = { timeoutMillis: wholeNumber("timeoutMillis", timeoutMillis, 1) };
+    this.#order = new KeyOrder(entries[KEYSPACE].transport, timeoutMillis);
     this.#bucket = lazily(async () => {
       const { conflictPolicy } = await client.properties(bucket, this.#call);
       if (conflictPolicy === "siblings") await client.configure(bucket, { conflictPolicy: "last-write-wins" });
@@ -41,28 +58,81 @@ export class GrammeKeyvStore extends EventEmitter {
     });
   }
 
-  get<Value>(key: string): Promise<Value | undefined> {
-    return this.#unlessDown((bucket) => bucket.get(this.#keyOf(key), this.#call)) as Promise<Value | undefined>;
+  async get<Value>(key: string): Promise<Value | undefined> {
+    this.#breaker.throwIfDown();
+    const { entry } = this.#keysOf(key);
+    const { value, stored } = this.#unsent.get(entry) ?? {};
+    if (stored) return stored.then(() => structuredClone(value) as Value);
+    return (await this.#order.run("read", entry, () =>
+      this.#unlessDown((bucket) => bucket.get(entry, this.#call)),
+    )) as Value;
+  }
+
+  /** A key that can't be read is a miss, as in Keyv's own fallback for this method. */
+  async getMany<Value>(keys: string[]): Promise<(Value | undefined)[]> {
+    const results = await Promise.allSettled(keys.map((key) => this.get<Value>(key)));
+    return results.map((result) => (result.status === "fulfilled" ? result.value : undefined));
   }
 
   /** Keyv keeps the exact expiry in the value, so the rounded one here only frees the space. */
-  set(key: string, value: unknown, ttlMillis?: number): Promise<void> {
-    const ttlSeconds = ttlMillis ? ttlSecondsOf(ttlMillis) : undefined;
-    return this.#unlessDown((bucket) => bucket.put(this.#keyOf(key), value, { ...this.#call, ttlSeconds }));
+  async set(key: string, value: unknown, ttlMillis?: number): Promise<void> {
+    this.#breaker.throwIfDown();
+    const { entry, name } = this.#keysOf(key);
+    const earlier = this.#unsent.get(entry);
+    if (earlier) return Object.assign(earlier, { value, ttlMillis }).stored;
+    const seal = () => this.#unsent.get(entry) === set && this.#unsent.delete(entry);
+    const send = async (bucket: Bucket<unknown>) => {
+      seal();
+      const options = { ...this.#call, ttlSeconds: set.ttlMillis ? ttlSecondsOf(set.ttlMillis) : undefined };
+      if (name) await bucket.put(name, key, options);
+      await bucket.put(entry, set.value, options);
+    };
+    const set: UnsentSet = { value, ttlMillis, stored: this.#order.run("write", entry, () => this.#unlessDown(send)) };
+    this.#unsent.set(entry, set);
+    return set.stored.finally(seal);
   }
 
   /** Is tried even during an outage, because a skipped delete leaves a stale entry. */
-  delete(key: string): Promise<boolean> {
-    return this.#run(async (bucket) => {
-      const found = await bucket.get(this.#keyOf(key), this.#call);
-      await bucket.delete(this.#keyOf(key), this.#call);
+  async delete(key: string): Promise<boolean> {
+    const { entry, name } = this.#keysOf(key);
+    this.#unsent.delete(entry);
+    const send = async (bucket: Bucket<unknown>) => {
+      const found = await bucket.get(entry, this.#call);
+      await bucket.delete(entry, this.#call);
+      if (name) await bucket.delete(name, this.#call);
       return found !== undefined;
+    };
+    return this.#order.run("write", entry, async () => {
+      // During an outage it gives up its slot, where the timeouts of many deletes would add up.
+      const found = await this.#inSlot(async () => (this.#breaker.isDown ? undefined : this.#run(send)));
+      return found ?? this.#run(send);
     });
   }
 
   /** Deletes the entries of this namespace. */
   async clear(): Promise<void> {
+    await this.#order.drained();
     await this.#run((bucket) => bucket.deleteAll({ prefix: this.#prefix }));
+  }
+
+  /** Yields the keys and values of a namespace. Keyv 6 also clears a namespace with it. */
+  async *iterator<Value>(namespace?: string): AsyncGenerator<[string, Awaited<Value>], void> {
+    await this.#order.drained();
+    const bucket = await this.#bucket();
+    const start = this.namespace === undefined ? (namespace ?? "") : "";
+    const plain = this.#prefix + PLAIN;
+    for await (const { key, value } of bucket.list({ prefix: plain + start })) {
+      yield [String(key).slice(plain.length), value as Awaited<Value>];
+    }
+    for await (const { value: key } of bucket.list({ prefix: this.#prefix + NAME })) {
+      const value = String(key).startsWith(start) ? await this.get<Value>(String(key)) : undefined;
+      if (value !== undefined) yield [String(key), value];
+    }
+  }
+
+  /** Waits for the calls in flight. The client stays open, because others may share it. */
+  disconnect(): Promise<void> {
+    return this.#order.drained();
   }
 
   /** Keyv's own prefix is optional, and that of the namespace `a` would also match `a:b`. */
@@ -71,32 +141,25 @@ export class GrammeKeyvStore extends EventEmitter {
   }
 
   /** Keys are often URLs or queries of any length. */
-  #keyOf(key: string): string {
-    const plain = `${this.#prefix}=${key}`;
-    if (plain.isWellFormed() && Buffer.byteLength(plain) <= MAX_KEY_BYTES) return plain;
-    return `${this.#prefix}#${createHash("sha256").update(key, "utf16le").digest("hex")}`;
+  #keysOf(key: string): { entry: string; name?: string } {
+    const entry = this.#prefix + PLAIN + key;
+    if (entry.isWellFormed() && Buffer.byteLength(entry) <= MAX_KEY_BYTES) return { entry };
+    const hash = createHash("sha256").update(key, "utf16le").digest("hex");
+    return { entry: this.#prefix + HASHED + hash, name: this.#prefix + NAME + hash };
   }
 
-  async #unlessDown<T>(work: (bucket: Bucket<unknown>) => Promise<T>): Promise<T> {
-    if (!this.#outage) return this.#run(work);
-    if (!this.#isProbing) void this.#probe();
-    throw this.#outage;
+  #unlessDown<T>(work: (bucket: Bucket<unknown>) => Promise<T>): Promise<T> {
+    return this.#inSlot(() => {
+      this.#breaker.throwIfDown();
+      return this.#run(work);
+    });
   }
 
-  async #probe(): Promise<void> {
-    this.#isProbing = true;
-    await Promise.allSettled([this.#run((bucket) => bucket.get(this.#prefix + Math.random(), this.#call))]);
-    this.#isProbing = false;
+  #inSlot<T>(work: () => Promise<T>): Promise<T> {
+    return this.#slots.use(new Call(MAX_WAIT_MILLIS), work);
   }
 
-  async #run<T>(work: (bucket: Bucket<unknown>) => Promise<T>): Promise<T> {
-    try {
-      const result = await work(await this.#bucket());
-      this.#outage = undefined;
-      return result;
-    } catch (error) {
-      this.#outage = error instanceof GrammeError && error.isTransient ? error : undefined;
-      throw error;
-    }
+  #run<T>(work: (bucket: Bucket<unknown>) => Promise<T>): Promise<T> {
+    return this.#breaker.watch(() => this.#bucket().then(work));
   }
 }

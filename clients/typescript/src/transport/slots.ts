@@ -1,13 +1,14 @@
 import { RequestFailedError } from "../errors.js";
 import type { Call } from "./call.js";
 
-/** Each needs a connection. */
-const MAX_IN_FLIGHT = 256;
-
 /** Limits the requests in flight. Further ones wait in order, each until its deadline. */
 export class Slots {
-  #free = MAX_IN_FLIGHT;
+  #free: number;
   readonly #waiting = new Set<() => void>();
+
+  constructor(private readonly count: number) {
+    this.#free = count;
+  }
 
   async use<T>(call: Call, work: () => Promise<T>): Promise<T> {
     let admit = () => {};
@@ -23,7 +24,7 @@ export class Slots {
       }
       if (this.#waiting.has(admit)) {
         throw new RequestFailedError(
-          `not sent, because ${MAX_IN_FLIGHT} earlier calls were in flight until the timeout. Start fewer at a time`,
+          `not sent, because ${this.count} earlier calls were in flight until the timeout. Start fewer at a time`,
         );
       }
       return await work();

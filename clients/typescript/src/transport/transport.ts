@@ -21,6 +21,9 @@ export interface ClientOptions extends Credentials {
   discovery?: boolean | undefined;
 }
 
+/** Each needs a connection. */
+const MAX_IN_FLIGHT = 256;
+
 /** Sends a client's requests with failover, and knows what is in progress when the client is closed. */
 export class Transport {
   readonly timeoutMillis: number;
@@ -28,7 +31,8 @@ export class Transport {
   readonly #connections: Connections;
   readonly #nodes: Nodes;
   readonly #authorization: () => Promise<string>;
-  readonly #slots = new Slots();
+  readonly #slots = new Slots(MAX_IN_FLIGHT);
+  readonly #queued = new Set<Promise<unknown>>();
   readonly #inProgress = new Set<Promise<unknown>>();
   readonly #closing = new AbortController();
 
@@ -75,6 +79,12 @@ export class Transport {
     return work;
   }
 
+  /** Makes `close` accept further calls until this work has ended, which must not fail. */
+  stayOpenFor(work: Promise<unknown>): void {
+    this.#queued.add(work);
+    void work.then(() => this.#queued.delete(work));
+  }
+
   async send(call: Call, request: Request): Promise<Answer> {
     const authorization = await this.#authorize(call);
     const run = () => new Attempts(this.#nodes, call, request, authorization).run();
@@ -95,6 +105,7 @@ export class Transport {
   }
 
   async close(): Promise<void> {
+    if (this.#queued.size > 0) await Promise.all(this.#queued);
     this.#closing.abort(new Error("the client is closed"));
     while (this.#inProgress.size > 0) await Promise.allSettled(this.#inProgress);
     this.#connections.close();

@@ -1,0 +1,126 @@
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { promisify } from "node:util";
+import type { SessionData } from "express-session";
+import { connect } from "../src/index.js";
+import { GrammeSessionStore } from "../src/stores/express-session.js";
+import { clusterUrls, until } from "./support.js";
+
+type Session = SessionData & Record<string, unknown>;
+
+const client = connect(clusterUrls());
+
+/** Stores a session, and returns the steps that express-session takes for a request. */
+async function loggedIn() {
+  const bucket = randomUUID();
+  const store = new GrammeSessionStore({ client, bucket });
+  const save = (session: Session) => promisify(store.set).call(store, "id", session);
+  await save({ cookie: { originalMaxAge: 600_000 }, user: "ann", flash: "welcome" });
+  return {
+    store,
+    bucket,
+    save,
+    load: async () => (await promisify(store.load).call(store, "id")) as Session,
+    touch: (session: Session) => promisify(store.touch).call(store, "id", session),
+    destroy: () => promisify(store.destroy).call(store, "id"),
+    stored: () => client.bucket<Session>(bucket).read("id"),
+  };
+}
+
+test("concurrent requests keep each other's attributes", async () => {
+  const { load, save } = await loggedIn();
+  const [one, other] = [await load(), await load()];
+  delete one.flash;
+  await Promise.all([save(Object.assign(one, { cart: ["tea"] })), save(Object.assign(other, { "a/b": 1 }))]);
+  await save(other);
+  const { cookie: _, ...attributes } = await load();
+  assert.deepEqual(attributes, { user: "ann", cart: ["tea"], "a/b": 1 });
+});
+
+test("a late request can't undo a logout", async () => {
+  const { load, save, touch, destroy, stored } = await loggedIn();
+  const late = await load();
+  await destroy();
+  await save(Object.assign(late, { seen: true }));
+  await touch(late);
+  assert.equal(await stored(), undefined);
+});
+
+test("a touch renews a session, and a late request can't undo a longer maxAge", async () => {
+  const { load, save, touch, stored } = await loggedIn();
+  const expiry = async () => Number((await stored())?.expires);
+  const [first, remembering, late] = [await expiry(), await load(), await load()];
+  await touch(late);
+  assert.ok((await expiry()) > first);
+  remembering.cookie.maxAge = 86_400_000;
+  await touch(remembering);
+  await save(late);
+  assert.ok((await expiry()) > first + 80_000_000);
+});
+
+test("a load sees the save before it, as that was when it was called", async () => {
+  const { load, save, destroy } = await loggedIn();
+  const session = await load();
+  const calls = [
+    save(Object.assign(session, { step: 1 })),
+    load(),
+    save(Object.assign(session, { step: 2 })),
+    load(),
+    destroy(),
+    load(),
+  ] as const;
+  const [, first, , second, , last] = await Promise.all(calls);
+  assert.deepEqual([first.step, second.step, last], [1, 2, undefined]);
+});
+
+test("a request that outlasts its session saves it, unless there was a logout", async () => {
+  const { store, load, save, touch, destroy } = await loggedIn();
+  const [slow, other] = [await load(), await load()];
+  const expire = async (maxAge: number) => {
+    other.cookie.maxAge = maxAge;
+    await save(other);
+    await until(async () => !(await load()));
+  };
+  await expire(900);
+  await store.touch("id", { cookie: { originalMaxAge: 600_000 } });
+  assert.deepEqual([await store.length(), await store.all()], [0, []]);
+  slow.cookie.maxAge = 60_000;
+  await save(Object.assign(slow, { upload: "done" }));
+  assert.equal((await load()).upload, "done");
+  await expire(400);
+  assert.ok((await Promise.all([touch(slow), load()]))[1], "a load waits for the touch before it");
+  await expire(400);
+  await destroy();
+  await save(slow);
+  assert.equal(await load(), undefined);
+});
+
+test("maxAge counts from the last touch", async () => {
+  const { load, save, touch } = await loggedIn();
+  await save({ cookie: { originalMaxAge: 600_000, expires: new Date(0), path: "/", httpOnly: true } });
+  await touch(await load());
+  const { maxAge = 0 } = (await load()).cookie;
+  assert.ok(maxAge > 540_000 && maxAge < 610_000, `${maxAge}`);
+});
+
+test("with disableTouch, only a change prolongs a session", async () => {
+  const { bucket, load, stored } = await loggedIn();
+  const before = await stored();
+  await new GrammeSessionStore({ client, bucket, disableTouch: true }).touch("id", await load());
+  assert.deepEqual((await stored())?.expires, before?.expires);
+});
+
+test("all gives an array of the sessions that can be read", async () => {
+  const { store, bucket } = await loggedIn();
+  const session = { cookie: { originalMaxAge: 600_000 } };
+  await Promise.all([store.set("a", session), store.clear()]);
+  await client.bucket(bucket, { format: "text" }).put("broken", "{");
+  void store.set("a", session);
+  assert.deepEqual(await store.all(), [{ ...session, id: "a" }]);
+  assert.deepEqual(
+    (await promisify(store.all).call(store))?.map(({ id }) => id),
+    ["a"],
+  );
+  assert.deepEqual([await store.ids(), await store.get("broken")], [["a"], null]);
+});
