@@ -104,8 +104,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     private List<Part> mergedParts(Document other) {
         Map<Part.Id, Part> theirs = new HashMap<>();
         other.parts.forEach(part -> theirs.put(part.id(), part));
-        List<Part> ownArrays = arrays();
-        List<Part> theirArrays = other.arrays();
+        ByPath<Part> ownArrays = arrays();
+        ByPath<Part> theirArrays = other.arrays();
         List<Part> merged = new ArrayList<>(parts.size() + other.parts.size());
         for (Part part : parts) {
             Part copy = theirs.remove(part.id());
@@ -124,12 +124,12 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     }
 
     /** Returns the arrays that are stored as a single value, and not as a set of elements. */
-    private List<Part> arrays() {
-        return parts.stream()
+    private ByPath<Part> arrays() {
+        return ByPath.ofParts(parts.stream()
                 .filter(part -> part.isLive()
                         && part.leaf().isValue()
                         && part.leaf().text().charAt(0) == '[')
-                .toList();
+                .toList());
     }
 
     /**
@@ -137,12 +137,11 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * wrote the part. The exception is an element of a set that the other document has made from an array which this
      * one still holds as one value.
      */
-    private boolean hasRemoved(Part part, List<Part> arrays) {
+    private boolean hasRemoved(Part part, ByPath<Part> arrays) {
         return context.covers(part.written().dot())
-                && arrays.stream()
-                        .noneMatch(array -> part.leaf().isElement()
-                                && part.written().equals(array.written())
-                                && part.leaf().path().equals(array.leaf().path()));
+                && !(part.leaf().isElement()
+                        && arrays.at(part.leaf().path()).stream()
+                                .anyMatch(array -> part.written().equals(array.written())));
     }
 
     private List<Tally> mergedTallies(Document other) {
@@ -308,8 +307,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     /** Whether both documents show something that the same change has written. */
     boolean sharesContentWith(Document other, ResentChanges resent) {
         Set<Part.Id> own = parts.stream().filter(Part::isLive).map(Part::id).collect(Collectors.toSet());
+        ByPath<Tally> theirs = ByPath.ofTallies(other.tallies);
         return other.parts.stream().anyMatch(part -> part.isLive() && own.contains(part.id()))
-                || tallies.stream().anyMatch(tally -> other.tallies.stream().anyMatch(tally::overlaps))
+                || tallies.stream()
+                        .anyMatch(tally -> theirs.at(tally.path()).stream().anyMatch(tally::overlaps))
                 || wasCreatedLike(other, resent);
     }
 

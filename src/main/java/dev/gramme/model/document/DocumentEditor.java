@@ -40,8 +40,8 @@ final class DocumentEditor {
 
     private final ReadDocument read;
     private final DocumentView before;
-    private final List<Part> parts;
-    private final List<Tally> tallies;
+    private final ByPath<Part> parts;
+    private final ByPath<Tally> tallies;
     /** The changes that had dropped out of the document's log of recent changes before this edit. */
     private final CausalContext forgotten;
     /** Paths that these changes have turned into objects. */
@@ -65,8 +65,8 @@ final class DocumentEditor {
     DocumentEditor(Document before, ReadDocument read) {
         this.before = before.view();
         this.read = read;
-        this.parts = new ArrayList<>(before.parts());
-        this.tallies = new ArrayList<>(before.tallies());
+        this.parts = ByPath.ofParts(before.parts());
+        this.tallies = ByPath.ofTallies(before.tallies());
         this.forgotten = before.changes().forgotten();
     }
 
@@ -75,9 +75,11 @@ final class DocumentEditor {
         stamp = change.stamp();
         // Drop this actor's tallies whose whole sum was replaced or removed long ago. Only this actor adds to them, so
         // no other replica's copy can hold an increment that would be lost.
-        tallies.removeIf(tally -> tally.actor() == stamp.dot().actor()
-                && tally.isFullyReset()
-                && forgotten.covers(tally.resets().getLast().by()));
+        tallies.within("")
+                .forEach(field ->
+                        field.removeIf(tally -> tally.actor() == stamp.dot().actor()
+                                && tally.isFullyReset()
+                                && forgotten.covers(tally.resets().getLast().by())));
         change.change().operations().forEach(this::apply);
         order(change.change().operations().stream()
                 .flatMap(operation ->
@@ -104,11 +106,13 @@ final class DocumentEditor {
     /** Returns the changed document, without the removed parts and old increments of changes that have left its log. */
     Document done(CausalContext context, RecentChanges changes) {
         countIncrements();
+        List<Part> allParts = parts.toList();
+        List<Tally> allTallies = tallies.toList();
         if (!changes.forgotten().equals(forgotten)) {
-            parts.removeIf(part -> part.isRemovedIn(changes.forgotten()));
-            tallies.replaceAll(tally -> tally.forgetting(changes.forgotten()));
+            allParts.removeIf(part -> part.isRemovedIn(changes.forgotten()));
+            allTallies.replaceAll(tally -> tally.forgetting(changes.forgotten()));
         }
-        return Document.of(context, parts, tallies, changes);
+        return Document.of(context, allParts, allTallies, changes);
     }
 
     /**
@@ -124,20 +128,20 @@ final class DocumentEditor {
         }
         Unchanged unchanged = write.isReadModifyWrite() ? Unchanged.of(write.leaves(), read) : Unchanged.NONE;
         Set<Leaf> unchangedElements = new HashSet<>();
-        for (int i = 0; i < parts.size(); i++) {
-            Part part = parts.get(i);
-            if (Leaf.isWithin(part.leaf().path(), write.path()) && read.contains(part)) {
-                if (!unchanged.contains(part.leaf())) {
-                    parts.set(i, part.removedBy(stamp));
-                } else if (part.leaf().isElement()) {
+        for (List<Part> field : parts.within(write.path())) {
+            for (int i = 0; i < field.size(); i++) {
+                Part part = field.get(i);
+                boolean isRead = read.contains(part);
+                if (isRead && !unchanged.contains(part.leaf())) {
+                    field.set(i, part.removedBy(stamp));
+                } else if (isRead && part.leaf().isElement()) {
                     unchangedElements.add(part.leaf().trace());
                 }
             }
         }
-        tallies.replaceAll(tally ->
-                Leaf.isWithin(tally.path(), write.path()) && !unchanged.values().contains(tally.path())
-                        ? reset(tally)
-                        : tally);
+        for (List<Tally> field : tallies.within(write.path())) {
+            field.replaceAll(tally -> unchanged.values().contains(tally.path()) ? tally : reset(tally));
+        }
         for (Leaf leaf : write.leaves()) {
             boolean isThere = leaf.isElement()
                     ? unchangedElements.contains(leaf.trace())
@@ -156,10 +160,8 @@ final class DocumentEditor {
         String parent = path.substring(0, Math.max(0, path.lastIndexOf(Leaf.SEPARATOR)));
         if (!parent.isEmpty()
                 && before.hasFieldsWithin(parent)
-                && parts.stream()
-                        .noneMatch(part ->
-                                part.isLive() && Leaf.isWithin(part.leaf().path(), parent))
-                && tallies.stream().noneMatch(tally -> tally.isLive() && Leaf.isWithin(tally.path(), parent))) {
+                && !parts.hasLiveWithin(parent)
+                && !tallies.hasLiveWithin(parent)) {
             parts.add(new Part(Leaf.value(parent, Leaf.EMPTY_OBJECT), stamp));
         }
     }
@@ -169,7 +171,12 @@ final class DocumentEditor {
         Map<Leaf, Integer> places = new HashMap<>();
         leaves.stream().filter(Leaf::isElement).forEach(leaf -> places.put(leaf, places.size()));
         if (places.size() > 1) {
-            parts.sort(Comparator.comparing(part -> places.getOrDefault(part.leaf(), Integer.MAX_VALUE)));
+            Comparator<Part> written =
+                    Comparator.comparing(part -> places.getOrDefault(part.leaf(), Integer.MAX_VALUE));
+            leaves.stream()
+                    .map(Leaf::path)
+                    .distinct()
+                    .forEach(path -> parts.at(path).sort(written));
         }
     }
 
@@ -181,8 +188,8 @@ final class DocumentEditor {
     private void makeObject(String path) {
         objects.add(path);
         if (!before.isObject(path)) {
-            parts.replaceAll(part -> part.leaf().path().equals(path) ? part.removedBy(stamp) : part);
-            tallies.replaceAll(tally -> tally.path().equals(path) ? reset(tally) : tally);
+            parts.at(path).replaceAll(part -> part.removedBy(stamp));
+            tallies.at(path).replaceAll(this::reset);
             parts.add(new Part(Leaf.value(path, Leaf.EMPTY_OBJECT), stamp));
         }
     }
@@ -191,7 +198,15 @@ final class DocumentEditor {
         enter(path);
         FieldView field = before.at(path);
         if (before.hasFieldsWithin(path) || field != null && !Numbers.isCountable(field.text())) {
-            throw refused(path, "it can't be incremented");
+            boolean isNumber = field != null
+                    && !before.hasFieldsWithin(path)
+                    && "-0123456789".indexOf(field.text().charAt(0)) >= 0;
+            throw refused(
+                    path,
+                    isNumber
+                            ? "it is too long to be incremented, with more than " + Numbers.MAX_DIGITS
+                                    + " digits before or after the point. Replace it with set"
+                            : "it can't be incremented");
         }
         BigDecimal shown = field == null ? BigDecimal.ZERO : Numbers.parse(field.text());
         if (!Numbers.fits(shown.add(amount))) {
@@ -207,16 +222,15 @@ final class DocumentEditor {
     private void countIncrements() {
         increments.forEach((path, more) -> {
             Dot first = new Dot(stamp.dot().actor(), more.getFirst().counter());
-            int place = tallies.size() - 1;
-            while (place >= 0
-                    && !(tallies.get(place).actor() == first.actor()
-                            && tallies.get(place).path().equals(path))) {
+            List<Tally> field = tallies.at(path);
+            int place = field.size() - 1;
+            while (place >= 0 && field.get(place).actor() != first.actor()) {
                 place--;
             }
             if (place < 0) {
                 tallies.add(Tally.first(path, first).plus(more));
             } else {
-                tallies.set(place, tallies.get(place).plus(more));
+                field.set(place, field.get(place).plus(more));
             }
         });
     }
@@ -230,17 +244,18 @@ final class DocumentEditor {
         makeSet(path);
         Map<String, List<Part>> same = new LinkedHashMap<>();
         elements.forEach(element -> same.put(element, new ArrayList<>(0)));
-        Set<String> appended = parts.stream()
-                .filter(part -> wasAppended(part, path))
+        List<Part> field = parts.at(path);
+        Set<String> appended = field.stream()
+                .filter(this::wasAppended)
                 .map(part -> JsonValues.identity(part.leaf().text()))
                 .collect(Collectors.toSet());
         same.keySet().removeIf(element -> appended.contains(JsonValues.identity(element)));
         List<Integer> places = new ArrayList<>(0);
-        for (int i = 0; i < parts.size(); i++) {
-            Leaf leaf = parts.get(i).leaf();
+        for (int i = 0; i < field.size(); i++) {
+            Leaf leaf = field.get(i).leaf();
             List<Part> equal = leaf.isElement() ? same.get(leaf.text()) : null;
-            if (equal != null && parts.get(i).isLive() && leaf.path().equals(path)) {
-                equal.add(parts.get(i));
+            if (equal != null && field.get(i).isLive()) {
+                equal.add(field.get(i));
                 places.add(i);
             }
         }
@@ -248,12 +263,12 @@ final class DocumentEditor {
         // The new part goes before the oldest equal one, so the element keeps its place in the set. The oldest parts
         // beyond MAX_SAME are removed. Going backwards keeps the remaining indexes valid.
         for (int place : places.reversed()) {
-            Part part = parts.get(place);
+            Part part = field.get(place);
             List<Part> equal = Objects.requireNonNull(same.get(part.leaf().text()));
             int rank = equal.indexOf(part);
-            parts.set(place, rank <= equal.size() - MAX_SAME ? part.removedBy(stamp) : part);
+            field.set(place, rank <= equal.size() - MAX_SAME ? part.removedBy(stamp) : part);
             if (rank == 0) {
-                parts.add(place, new Part(part.leaf(), stamp));
+                field.add(place, new Part(part.leaf(), stamp));
             }
         }
         same.forEach((element, equal) -> {
@@ -279,11 +294,10 @@ final class DocumentEditor {
         }
     }
 
-    /** Whether the part is in the list at this path, and an earlier change has appended it. */
-    private boolean wasAppended(Part part, String path) {
+    /** Whether the part is in its list, and an earlier change has appended it. */
+    private boolean wasAppended(Part part) {
         return part.leaf().isAppended()
                 && part.isLive()
-                && part.leaf().path().equals(path)
                 && !part.written().dot().equals(stamp.dot());
     }
 
@@ -301,12 +315,13 @@ final class DocumentEditor {
         }
         repeats.getOrDefault(path, new HashSet<>()).removeAll(discarded);
         boolean isAnyLeft = false;
-        for (int i = 0; i < parts.size(); i++) {
-            Part part = parts.get(i);
-            if (part.isLive() && part.leaf().path().equals(path)) {
-                boolean isDiscarded = (part.leaf().isElement() || wasAppended(part, path))
+        List<Part> field = parts.at(path);
+        for (int i = 0; i < field.size(); i++) {
+            Part part = field.get(i);
+            if (part.isLive()) {
+                boolean isDiscarded = (part.leaf().isElement() || wasAppended(part))
                         && discarded.contains(JsonValues.identity(part.leaf().text()));
-                parts.set(i, isDiscarded ? part.removedBy(stamp) : part);
+                field.set(i, isDiscarded ? part.removedBy(stamp) : part);
                 isAnyLeft |= !isDiscarded;
             }
         }
@@ -336,8 +351,7 @@ final class DocumentEditor {
     }
 
     private void removeValues(String path) {
-        parts.replaceAll(
-                part -> part.leaf().path().equals(path) && part.leaf().isValue() ? part.removedBy(stamp) : part);
+        parts.at(path).replaceAll(part -> part.leaf().isValue() ? part.removedBy(stamp) : part);
     }
 
     /** Turns an array that was written as one value into a set. Its elements keep the dot of the array. */

@@ -98,20 +98,6 @@ final class DocumentLimits {
         }
     }
 
-    /**
-     * Each operation looks at all values, and JSON that a put has stored in a strong bucket may have far more of them
-     * than a change can leave.
-     *
-     * @throws RefusedChangeException if that is much more work than any document within the limits can cause
-     */
-    static void checkWork(int values, int operations) {
-        long most = 2L * MAX_VALUES * MAX_VALUES / Math.max(1, values);
-        if (operations > most) {
-            throw new RefusedChangeException("the document has " + values + " values, so one change can have at most "
-                    + most + " operations: send several changes, or replace it with PUT");
-        }
-    }
-
     /** @throws RefusedChangeException if there are too many values for one document */
     static void checkValues(int values) {
         if (values > MAX_VALUES) {

@@ -2,6 +2,7 @@ package dev.gramme.model.document;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import dev.gramme.model.json.LoneSurrogates;
+import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
@@ -161,5 +162,33 @@ final class DocumentView {
             }
         });
         return conflicts;
+    }
+
+    /**
+     * The offsets of the texts in the JSON, to which {@link DocumentEncoder} refers instead of storing each value twice.
+     * It asks part by part, in nearly the same order. A text that is out of order is not found, and is stored again.
+     */
+    static final class ShownTexts {
+        private static final int NOT_FOUND = -1;
+
+        private String[] texts = new String[16];
+        private int[] places = new int[16];
+        private int size;
+        private int next;
+
+        void add(String text, int place) {
+            if (size == places.length) {
+                texts = Arrays.copyOf(texts, 2 * size);
+                places = Arrays.copyOf(places, 2 * size);
+            }
+            texts[size] = text;
+            places[size++] = place;
+        }
+
+        /** Returns the place of a text if it is the very next one that is shown, else a negative number. */
+        @SuppressWarnings("ReferenceEquality")
+        int next(String text) {
+            return next < size && texts[next] == text ? places[next++] : NOT_FOUND;
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.document.DocumentView.ShownTexts;
 import dev.gramme.model.json.JsonValues;
 import java.math.BigDecimal;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -99,7 +100,7 @@ final class LateCopies {
             if (!read.isEmpty()) {
                 Set<String> paths = amountsOf(dots).keySet();
                 Dot counted = read.stream()
-                        .filter(dot -> paths.stream().anyMatch(path -> isResetIn(seen, dot, path, tallies)))
+                        .filter(dot -> !pathsKeeping(seen, dot, tallies).containsAll(paths))
                         .min(Tally.countedFirst(tallies))
                         .orElse(hasUnknownCopy(dots) ? null : read.getFirst());
                 countOnly(counted, dots, tallies);
@@ -123,8 +124,11 @@ final class LateCopies {
         return amounts;
     }
 
-    private static boolean isResetIn(CausalContext seen, Dot dot, String path, List<Tally> tallies) {
-        return tallies.stream().noneMatch(tally -> tally.path().equals(path) && tally.keepsIn(seen, dot));
+    private static Set<String> pathsKeeping(CausalContext seen, Dot dot, List<Tally> tallies) {
+        return tallies.stream()
+                .filter(tally -> tally.keepsIn(seen, dot))
+                .map(Tally::path)
+                .collect(Collectors.toSet());
     }
 
     /** Whether a source counts none of the copies that it has, in favour of a further one that is forgotten. */

@@ -22,10 +22,12 @@ final class LateParts {
     private final Source merged;
 
     /** A document with its parts by their fields, and by their {@linkplain RepeatedParts#place places}. */
-    private record Source(Document document, Map<String, List<Part>> byPath, Map<Leaf, List<Part>> byPlace) {
+    private record Source(
+            Document document, ByPath<Tally> tallies, Map<String, List<Part>> byPath, Map<Leaf, List<Part>> byPlace) {
         static Source of(Document document) {
             return new Source(
                     document,
+                    ByPath.ofTallies(document.tallies()),
                     document.parts().stream()
                             .collect(Collectors.groupingBy(part -> part.leaf().path())),
                     document.parts().stream().collect(Collectors.groupingBy(part -> RepeatedParts.place(part.leaf()))));
@@ -110,9 +112,8 @@ final class LateParts {
         return source.rivalsOf(part.leaf())
                         .anyMatch(shown ->
                                 shown.isLive() && !staying.contains(shown.leaf()) && mayHaveReplaced(part, shown))
-                || merged.document.tallies().stream()
-                        .filter(tally -> tally.path().equals(part.leaf().path()))
-                        .anyMatch(tally -> source.document.tallies().stream()
+                || merged.tallies.at(part.leaf().path()).stream()
+                        .anyMatch(tally -> source.tallies.at(tally.path()).stream()
                                 .anyMatch(shown -> tally.hasResetSomeOf(
                                         shown, part.written().dot())));
     }

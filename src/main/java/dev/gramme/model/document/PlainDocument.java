@@ -43,7 +43,6 @@ public final class PlainDocument {
     public static Bytes changed(@Nullable Content value, Action.Patch patch) {
         Change asked = Change.of(patch);
         Document before = Document.of(CausalContext.of(BEFORE.dot()), partsOf(value), List.of(), RecentChanges.NONE);
-        DocumentLimits.checkWork(before.parts().size(), asked.operations().size());
         if (!asked.conditions().isEmpty()) {
             check(asked.conditions(), before.view());
         }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -216,17 +217,18 @@ final class RepeatedParts {
             byPlace.computeIfAbsent(place(part.leaf()), place -> new ArrayList<>(1))
                     .add(part);
         }
-        List<Part> kept = new ArrayList<>(parts);
+        Set<Part> restored = new HashSet<>();
         for (List<Part> rivals : byPlace.values()) {
             if (rivals.size() > 1 && rivals.stream().noneMatch(Part::isLive)) {
                 onlyReplaced(rivals).stream()
                         .max(Comparator.comparing(Part::written))
-                        .map(parts::indexOf)
-                        .ifPresent(last -> kept.set(
-                                last,
-                                new Part(
-                                        before.get(last).leaf(),
-                                        before.get(last).written())));
+                        .ifPresent(restored::add);
+            }
+        }
+        List<Part> kept = new ArrayList<>(parts);
+        for (int i = 0; i < kept.size() && !restored.isEmpty(); i++) {
+            if (restored.remove(kept.get(i))) {
+                kept.set(i, new Part(before.get(i).leaf(), before.get(i).written()));
             }
         }
         return kept;

@@ -119,28 +119,29 @@ final class UninformedWrite {
         Map<Part.Id, Part> before = new HashMap<>();
         own.forEach(part -> before.put(
                 part.id(), part.withoutRemovals(removal -> removal.by().equals(stamp))));
-        List<Part> parts = new ArrayList<>(after.parts());
-        parts.replaceAll(part -> {
+        ByPath<Part> parts = ByPath.ofParts(List.of());
+        for (Part part : after.parts()) {
             Part known = before.remove(part.id());
-            return known == null ? part : part.merge(known);
-        });
+            parts.add(known == null ? part : part.merge(known));
+        }
         // The parts that are left in the map were not written again, so the client had not edited them.
-        List<Tally> tallies = new ArrayList<>(after.tallies());
+        ByPath<Tally> tallies = ByPath.ofTallies(after.tallies());
         for (Part unchanged : before.values()) {
+            String path = unchanged.leaf().path();
             for (Removal removal : unchanged.removals()) {
                 if (!repeated.isSameChange(removal.by(), stamp)) {
-                    parts.replaceAll(part -> read.contains(part) && isSame(part.leaf(), unchanged.leaf())
-                            ? part.with(new Removal(removal.by(), stamp.dot()))
-                            : part);
-                    tallies.replaceAll(
-                            tally -> tally.path().equals(unchanged.leaf().path())
-                                    ? tally.resetBy(removal.by().dot(), read.seen(), tally.lastKnownIn(read.seen()))
-                                    : tally);
+                    parts.at(path)
+                            .replaceAll(part -> isSame(part.leaf(), unchanged.leaf()) && read.contains(part)
+                                    ? part.with(new Removal(removal.by(), stamp.dot()))
+                                    : part);
+                    tallies.at(path)
+                            .replaceAll(tally ->
+                                    tally.resetBy(removal.by().dot(), read.seen(), tally.lastKnownIn(read.seen())));
                 }
             }
             parts.add(unchanged.removedBy(stamp));
         }
-        return Document.of(after.context(), parts, tallies, after.changes());
+        return Document.of(after.context(), parts.toList(), tallies.toList(), after.changes());
     }
 
     private static boolean isSame(Leaf one, Leaf other) {

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.testing.Allocations;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -44,12 +48,36 @@ class LargeChangesTest {
     }
 
     @Test
-    void a_value_far_beyond_the_limit_takes_only_a_few_operations_at_once() {
+    void a_value_far_beyond_the_limit_can_lose_many_fields_at_once() {
         String document = "{" + joined(50_000, "\"%d\":0"::formatted) + "}";
 
-        assertThat(changed(document, "{\"remove\":[\"/0\"]}")).startsWith("{\"1\":0,");
-        assertThatThrownBy(() -> changed(document, "{\"remove\":[" + joined(4_000, "\"/%d\""::formatted) + "]}"))
-                .isInstanceOf(RefusedChangeException.class)
-                .hasMessageContaining("at most 671 operations");
+        assertThat(changed(document, "{\"remove\":[" + joined(4_000, "\"/%d\""::formatted) + "]}"))
+                .startsWith("{\"10000\":0,");
+    }
+
+    @Test
+    void emptying_an_object_field_by_field_looks_at_each_field_twice() {
+        List<String> paths =
+                IntStream.range(0, 1_000).mapToObj("\0a\0%04d"::formatted).toList();
+        Set<String> live = new HashSet<>(paths);
+        AtomicInteger looks = new AtomicInteger();
+        ByPath<String> fields =
+                new ByPath<>(paths, path -> path, path -> looks.incrementAndGet() > 0 && live.contains(path));
+
+        for (String path : paths) {
+            fields.within(path).forEach(field -> field.forEach(live::remove));
+            assertThat(fields.hasLiveWithin("\0a")).isEqualTo(!path.equals(paths.getLast()));
+        }
+
+        assertThat(looks).hasValueLessThan(2_000);
+        live.add(paths.getFirst());
+        fields.add(paths.getFirst());
+        assertThat(fields.hasLiveWithin("\0a")).isTrue();
+    }
+
+    @Test
+    void a_number_that_is_too_long_to_be_incremented_is_called_so() {
+        assertThatThrownBy(() -> changed("{\"n\":" + "9".repeat(900) + "}", "{\"increment\":{\"/n\":1}}"))
+                .hasMessageContaining("too long to be incremented, with more than 20 digits");
     }
 }

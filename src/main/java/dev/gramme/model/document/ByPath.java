@@ -1,0 +1,78 @@
+package dev.gramme.model.document;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A working copy of a document's parts or tallies, grouped by path, so that work on one field does not visit the others.
+ * Those of one path keep their order.
+ */
+final class ByPath<T> {
+    private final SortedMap<String, List<T>> fields = new TreeMap<>();
+    private final Function<T, String> pathOf;
+    private final Predicate<T> isLive;
+    /** The paths that {@link #hasLiveWithin} has not found dead since their last change; null until its first call. */
+    private @Nullable SortedSet<String> maybeLive;
+
+    ByPath(List<T> all, Function<T, String> pathOf, Predicate<T> isLive) {
+        this.pathOf = pathOf;
+        this.isLive = isLive;
+        all.forEach(this::add);
+    }
+
+    static ByPath<Part> ofParts(List<Part> parts) {
+        return new ByPath<>(parts, part -> part.leaf().path(), Part::isLive);
+    }
+
+    static ByPath<Tally> ofTallies(List<Tally> tallies) {
+        return new ByPath<>(tallies, Tally::path, Tally::isLive);
+    }
+
+    void add(T one) {
+        at(pathOf.apply(one)).add(one);
+    }
+
+    /** Returns the list of one path, which the caller may change. */
+    List<T> at(String path) {
+        if (maybeLive != null) {
+            maybeLive.add(path);
+        }
+        return fields.computeIfAbsent(path, p -> new ArrayList<>(2));
+    }
+
+    /** Returns the lists at the path and within it. The caller may change them, but must bring nothing to life. */
+    Collection<List<T>> within(String path) {
+        return fields.subMap(path, endOf(path)).values();
+    }
+
+    boolean hasLiveWithin(String path) {
+        if (maybeLive == null) {
+            maybeLive = new TreeSet<>(fields.keySet());
+        }
+        for (Iterator<String> paths = maybeLive.subSet(path, endOf(path)).iterator(); paths.hasNext(); paths.remove()) {
+            if (fields.getOrDefault(paths.next(), List.of()).stream().anyMatch(isLive)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    List<T> toList() {
+        List<T> all = new ArrayList<>(fields.size());
+        fields.values().forEach(all::addAll);
+        return all;
+    }
+
+    private static String endOf(String path) {
+        return path + (char) (Leaf.SEPARATOR + 1);
+    }
+}
