@@ -55,7 +55,7 @@ import picocli.CommandLine.Parameters;
             "The input has one key per line, a table of keys and values, or JSON objects with a key and a value. Each"
                     + " record replaces the value of its key; equal values are left alone. If several records have the"
                     + " same key, the last one wins.",
-            "With --key-field, the input is any table with a header, or any JSON objects such as those of mongoexport."
+            "With --key-field, the input is any table, or any JSON objects such as those of mongoexport."
                     + " Each row or object is stored as one JSON value.",
             "Rows with a sort key are stored as records under their key, in a bucket with records enabled. One row"
                     + " replaces another only if both the key and the sort key match.",
@@ -254,6 +254,12 @@ public final class ImportCommand extends ClientCommand {
         progress.deleteFile();
         ImportResult result = progress.result(bucket, skipped);
         report(omissions.blankRows(), "blank row was", "blank rows were", "skipped");
+        report(
+                omissions.trimmedCells(),
+                "cell was",
+                "cells were",
+                "trimmed, first on line " + omissions.firstTrimmedLine()
+                        + ". To keep the spaces around unquoted cells, import again with --keep-spaces");
         if (!omissions.unknownFields().isEmpty()) {
             System.err.println("unknown fields were left out: " + String.join(", ", omissions.unknownFields()));
         }

@@ -10,7 +10,10 @@ import dev.gramme.tools.input.Quotes;
 import dev.gramme.tools.input.Text;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -82,6 +85,17 @@ final class InputFormatFlags {
             description = "With --key-field: the column or field with the sort key.")
     private @Nullable String sortField;
 
+    @Option(
+            names = "--columns",
+            paramLabel = "NAME",
+            split = ",",
+            description = "With --key-field: the names of all columns of a table without a header. With --header 0"
+                    + " instead, the columns are named 1, 2 and so on.")
+    private List<String> columns = new ArrayList<>();
+
+    @Option(names = "--keep-spaces", description = "Keep the spaces around the unquoted cells of a table.")
+    private boolean keepSpaces;
+
     @Option(names = "--sort-as", paramLabel = "KIND", description = SortAs.HELP)
     @Nullable
     SortAs sortAs;
@@ -99,6 +113,9 @@ final class InputFormatFlags {
     String conflict(boolean isForTable) {
         if (isForTable && (keyField != null || sortField != null || sortColumn != null || sortAs != null)) {
             return "A table has its own key schema, so --table takes no flags for keys and sort keys.";
+        }
+        if (!columns.isEmpty() && (keyField == null || Set.copyOf(columnNames()).size() < columns.size())) {
+            return "--columns requires --key-field, and a different name for each column.";
         }
         if (keyField == null) {
             return sortField == null
@@ -125,7 +142,13 @@ final class InputFormatFlags {
                 header,
                 emptyValues,
                 sortColumn,
-                keyField == null ? null : new KeyFields(keyField, sortField));
+                keyField == null ? null : new KeyFields(keyField, sortField),
+                columnNames(),
+                keepSpaces);
+    }
+
+    private List<String> columnNames() {
+        return columns.stream().map(String::strip).toList();
     }
 
     private static char character(String delimiter) throws IOException {
@@ -153,6 +176,6 @@ final class InputFormatFlags {
         String fields = keyField == null ? "" : " " + keyField + " " + sortField;
         String quoting = quotes == Quotes.AUTO ? "" : " " + quotes;
         return inputFormat + " " + delimiter + " " + header + " " + encoding + " " + emptyValues + sorting + fields
-                + quoting;
+                + quoting + (columns.isEmpty() ? "" : " " + columns) + (keepSpaces ? " spaces" : "");
     }
 }

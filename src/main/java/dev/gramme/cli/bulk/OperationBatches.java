@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.text.Units;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import java.io.ByteArrayOutputStream;
@@ -27,6 +28,9 @@ import java.util.stream.IntStream;
 final class OperationBatches {
     static final int TOO_LARGE = 413;
     private static final int NOT_FOUND = 404;
+    /** The largest batch that a node accepts. */
+    private static final int MAX_BYTES = 16 << 20;
+
     private static final JsonFactory JSON = new JsonFactory();
 
     private final RestClient restClient;
@@ -52,6 +56,9 @@ final class OperationBatches {
      */
     List<JsonNode> send(List<EntryWrite> writes) {
         byte[] body = body(writes);
+        if (body.length > MAX_BYTES) {
+            return writes.size() > 1 ? sendHalves(writes) : List.of(tooLarge(writes.getFirst()));
+        }
         HttpResponse<byte[]> response = restClient
                 .send(
                         path,
@@ -62,16 +69,27 @@ final class OperationBatches {
                 .response();
         if (response.statusCode() == TOO_LARGE && writes.size() > 1) {
             // A proxy may have a lower size limit than the nodes.
-            int half = writes.size() / 2;
-            List<JsonNode> answers = new ArrayList<>(send(writes.subList(0, half)));
-            answers.addAll(send(writes.subList(half, writes.size())));
-            return answers;
+            return sendHalves(writes);
         }
         if (response.statusCode() != 200) {
             return Collections.nCopies(writes.size(), refused(response));
         }
         JsonNode answers = RestClient.parse(response.body());
         return IntStream.range(0, writes.size()).mapToObj(answers::path).toList();
+    }
+
+    private List<JsonNode> sendHalves(List<EntryWrite> writes) {
+        int half = writes.size() / 2;
+        List<JsonNode> answers = new ArrayList<>(send(writes.subList(0, half)));
+        answers.addAll(send(writes.subList(half, writes.size())));
+        return answers;
+    }
+
+    private static JsonNode tooLarge(EntryWrite write) {
+        return refused(
+                TOO_LARGE,
+                "it has " + Units.bytes(write.record().bytes())
+                        + ", which is too large for a value. Split it over several keys, or compress it");
     }
 
     private static byte[] body(List<EntryWrite> writes) {
@@ -92,10 +110,11 @@ final class OperationBatches {
         String why = response.statusCode() == NOT_FOUND
                 ? "the node runs an older version, which does not support batches. Name upgraded nodes in --url"
                 : ProblemText.describe(response);
+        return refused(response.statusCode(), why);
+    }
+
+    private static JsonNode refused(int status, String why) {
         ObjectNode problem = JsonNodeFactory.instance.objectNode().put("title", why);
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("status", response.statusCode())
-                .set("problem", problem);
+        return JsonNodeFactory.instance.objectNode().put("status", status).set("problem", problem);
     }
 }

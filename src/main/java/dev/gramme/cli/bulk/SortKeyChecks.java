@@ -52,6 +52,7 @@ final class SortKeyChecks {
     /** Returns the record with its sort key converted. */
     @Nullable
     ImportEntry apply(@Nullable ImportEntry record) throws IOException {
+        warn(order.warning(record == null));
         if (record == null || record.sort().length == 0) {
             return record;
         }
@@ -60,7 +61,7 @@ final class SortKeyChecks {
         }
         isBucketChecked = true;
         if (kind == null && !record.isExported()) {
-            warn(order.warning(record.sort()));
+            order.add(record.sort());
         }
         return kind == null || kind == SortAs.TEXT ? record : record.withSort(converted(record, kind));
     }

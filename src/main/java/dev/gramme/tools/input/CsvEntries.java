@@ -73,7 +73,7 @@ final class CsvEntries implements EntryReader {
      */
     private void refuseHeader(List<@Nullable String> cells) throws IOException {
         List<String> names = layout.names();
-        if (names.size() < 2 || cells.size() != names.size()) {
+        if (options.numbersColumns() || names.size() < 2 || cells.size() != names.size()) {
             return;
         }
         boolean isSameOrder = true;
@@ -103,7 +103,7 @@ final class CsvEntries implements EntryReader {
         if (rows.width() < names.size() && !options.emptyValues()) {
             throw new BadEntryException(
                     rows.line(),
-                    "has " + rows.width() + " of the " + names.size() + " columns in the header. If the others are"
+                    "has " + rows.width() + " of the " + names.size() + " columns. If the others are"
                             + " empty, add --empty-values");
         }
         return keyFields.ofRow(names, cells, rows.line());

@@ -29,14 +29,14 @@ final class CsvLayoutDetector {
             "^(?:(?:\"[^\"\\r\\n]*+\"|[^\",;\\t|\\r\\n]*+)[,;\\t|]){1,200}?\"?[\\[{]+\\\\\"[^\"]", Pattern.MULTILINE);
 
     /** Two delimiters are ambiguous if the second best fits at least this share of the rows that the best one fits. */
-    private static final double MIN_RIVAL_SHARE = 0.8;
+    static final double MIN_RIVAL_SHARE = 0.8;
 
     private static final Pattern QUOTE_AFTER_TAB = Pattern.compile("^[^\"\\r\\n]*\\t\"", Pattern.MULTILINE);
 
     private static final int MIN_ROWS = 3;
 
-    /** A row, split by one of the delimiters. */
-    record Row(long line, List<@Nullable String> cells) {
+    /** A row, split by one of the delimiters. Its width includes the empty cells at its end. */
+    record Row(long line, List<@Nullable String> cells, int width) {
         /** Whether the row has a key and a value, and nothing else. */
         boolean isRecord() {
             return has(2);
@@ -95,6 +95,10 @@ final class CsvLayoutDetector {
         if (given == null && separatorNamed) {
             given = separator.group(1).charAt(0);
         }
+        if (options.fields() != null
+                && (options.numbersColumns() || !options.columns().isEmpty())) {
+            return new HeaderlessDetector(name, options.fields(), options).decide(text, inputFormat, given, above);
+        }
         if (options.fields() != null) {
             return new HeaderDetector(name, options.fields(), options.header(), options.quotes())
                     .decide(text, inputFormat, given, above);
@@ -114,7 +118,7 @@ final class CsvLayoutDetector {
         SortColumn sort = options.sortColumn() == null ? null : sortColumn(options.sortColumn(), rows, above);
         if (sort != null) {
             rows = rows.stream()
-                    .map(row -> new Row(row.line(), CsvEntries.without(row.cells(), sort.index())))
+                    .map(row -> new Row(row.line(), CsvEntries.without(row.cells(), sort.index()), row.width() - 1))
                     .filter(row -> !row.cells().isEmpty())
                     .toList();
         }
@@ -221,12 +225,15 @@ final class CsvLayoutDetector {
                     && bestCount > 0
                     && !settled
                     && countRecords(rival, above) >= MIN_RIVAL_SHARE * bestCount) {
-                throw new IOException(name + " may have " + nameOf(best) + " or " + nameOf(rival)
-                        + " between its columns. Use --delimiter '" + flag(best) + "' or --delimiter '" + flag(rival)
-                        + "'");
+                throw ambiguous(name, best, rival);
             }
         }
         return best;
+    }
+
+    static IOException ambiguous(String name, char one, char other) {
+        return new IOException(name + " may have " + nameOf(one) + " or " + nameOf(other)
+                + " between its columns. Use --delimiter '" + flag(one) + "' or --delimiter '" + flag(other) + "'");
     }
 
     /**
@@ -251,10 +258,10 @@ final class CsvLayoutDetector {
     /** Returns the rows in the text's head that are not blank, without a last one that may be cut off. */
     static List<Row> rows(Text text, char delimiter, Quotes quotes, long above) {
         List<Row> rows = new ArrayList<>();
-        try (CsvRows head = new CsvRows(new StringReader(text.head()), delimiter, quotes)) {
+        try (CsvRows head = new CsvRows(new StringReader(text.head()), delimiter, quotes, line -> {})) {
             for (List<@Nullable String> cells = head.next(); cells != null; cells = head.next()) {
                 if (!cells.isEmpty() && head.line() > above) {
-                    rows.add(new Row(head.line(), cells));
+                    rows.add(new Row(head.line(), cells, head.width()));
                 }
             }
             if (!text.isWhole() && !rows.isEmpty()) {

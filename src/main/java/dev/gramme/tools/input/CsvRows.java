@@ -1,15 +1,16 @@
 package dev.gramme.tools.input;
 
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.Closeable;
-import java.io.FilterReader;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -18,24 +19,27 @@ import org.jspecify.annotations.Nullable;
  * {@link CsvLayoutDetector} tries it on the first rows, and {@link CsvEntries} then reads the whole table with it.
  */
 final class CsvRows implements Closeable {
-    /** Ignores spaces around a cell. Spaces within quotes are data, and so is a quoted empty cell. */
+    /** Spaces within quotes are data, and so is a quoted empty cell. */
     private static final CsvFactory ROWS = CsvFactory.builder()
-            .enable(CsvParser.Feature.TRIM_SPACES)
             .enable(CsvParser.Feature.EMPTY_UNQUOTED_STRING_AS_NULL)
             .build();
+
+    private static final CsvFactory TRIMMED_ROWS =
+            ROWS.rebuild().enable(CsvParser.Feature.TRIM_SPACES).build();
 
     static final String BACKSLASHES = " has backslashes before the quotes in its values. Double the quotes instead."
             + " Cassandra's COPY TO also changes backslashes and line breaks, so export its tables with: dsbulk"
             + " unload -c json -query 'SELECT id AS key, body AS value FROM shop.carts' > FILE.json";
 
     private final CsvParser parser;
-    private final EscapeWatch escapes;
+    private final CellWatch watch;
     private long line;
     private int width;
 
-    CsvRows(Reader in, char delimiter, Quotes quotes) throws IOException {
-        escapes = new EscapeWatch(in);
-        parser = ROWS.createParser(escapes);
+    /** @param trimmed gets the line of each cell that loses the spaces around it; null to keep them */
+    CsvRows(Reader in, char delimiter, Quotes quotes, @Nullable LongConsumer trimmed) throws IOException {
+        watch = new CellWatch(in, delimiter, quotes, trimmed == null ? kept -> {} : trimmed);
+        parser = (trimmed == null ? ROWS : TRIMMED_ROWS).createParser(watch);
         CsvSchema schema = CsvSchema.emptySchema().withColumnSeparator(delimiter);
         parser.setSchema(quotes == Quotes.NONE ? schema.withoutQuoteChar() : schema);
     }
@@ -86,6 +90,11 @@ final class CsvRows implements Closeable {
             return cells;
         } catch (WrongEncodingException e) {
             throw e;
+        } catch (StreamConstraintsException e) {
+            String cause = watch.isInQuotes()
+                    ? "a cell begins with a quote that is not closed within 20 million characters. Close it, or if quotes are part of the text, use --quotes none"
+                    : "a cell has more than 20 million characters, which is too large for a value. Remove the row";
+            throw new IOException("line " + line + ": " + cause, e);
         } catch (IOException e) {
             throw new IOException("line " + line + ": " + explain(JsonKeyValue.firstLine(e)), e);
         }
@@ -97,32 +106,12 @@ final class CsvRows implements Closeable {
             return message;
         }
         return (isOpen ? "a cell begins with a quote that is never closed" : "a cell goes on after its closing quote")
-                + (escapes.hasEscapedQuote ? ". The table" + BACKSLASHES + "\nIf" : ". If")
+                + (watch.hasEscapedQuote() ? ". The table" + BACKSLASHES + "\nIf" : ". If")
                 + " quotes are part of the text, use --quotes none";
     }
 
     @Override
     public void close() throws IOException {
         parser.close();
-    }
-
-    /** Notes a backslash before a quote, which the parser does not report as the cause of its error. */
-    private static final class EscapeWatch extends FilterReader {
-        private char previous;
-        private boolean hasEscapedQuote;
-
-        EscapeWatch(Reader in) {
-            super(in);
-        }
-
-        @Override
-        public int read(char[] buffer, int offset, int length) throws IOException {
-            int count = super.read(buffer, offset, length);
-            for (int i = offset; i < offset + count; i++) {
-                hasEscapedQuote |= previous == '\\' && buffer[i] == '"';
-                previous = buffer[i];
-            }
-            return count;
-        }
     }
 }

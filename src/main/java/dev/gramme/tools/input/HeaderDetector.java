@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * handles the tables that have only keys and values.
  */
 final class HeaderDetector {
+    private static final String WITHOUT_HEADER =
+            "If the table has no header, name its columns with --columns id,name, or number them from 1 with --header 0";
+
     private final String name;
     private final KeyFields fields;
     private final @Nullable Integer header;
@@ -81,6 +84,11 @@ final class HeaderDetector {
 
     private void check(Candidate found, long above) throws IOException {
         Row row = found.row;
+        if (header == null && mayBeColumnNumber(row)) {
+            throw new IOException(
+                    "--key-field " + fields.key() + " may be the number of a column, or a name in line " + row.line()
+                            + " of " + name + ". " + WITHOUT_HEADER + ". If it has one, give its line to --header");
+        }
         // Only titles are skipped without asking. Rows with several cells may be entries.
         if (header == null
                 && found.rows.stream()
@@ -100,9 +108,17 @@ final class HeaderDetector {
         }
     }
 
+    /** A header that pandas writes for unnamed columns, 0,1,2, leaves no doubt. */
+    private boolean mayBeColumnNumber(Row row) {
+        List<String> names =
+                row.names().stream().filter(cell -> !cell.isEmpty()).toList();
+        return HeaderlessDetector.numbers(1, row.width()).contains(fields.key())
+                && !names.equals(HeaderlessDetector.numbers(0, names.size()));
+    }
+
     private IOException noColumn(String column, String flag, String line) {
         return new IOException(name + " has no column '" + column + "'. Give " + flag + " a name from its header, or"
                 + " name the character between the columns with --delimiter. The table begins with '"
-                + Printable.of(InputLayout.shortened(line)) + "'");
+                + Printable.of(InputLayout.shortened(line)) + "'. " + WITHOUT_HEADER);
     }
 }

@@ -35,6 +35,8 @@ public record InputLayout(
      * @param emptyValues whether a key without a value gets an empty one
      * @param sortColumn the name of a table's column with sort keys, or its number from 1; null if it has none
      * @param fields null unless whole rows or objects are the values
+     * @param columns the names of a table's columns; empty if its header has them
+     * @param keepSpaces whether unquoted cells keep the spaces around them
      */
     public record Options(
             @Nullable InputFormat inputFormat,
@@ -43,12 +45,20 @@ public record InputLayout(
             @Nullable Integer header,
             boolean emptyValues,
             @Nullable String sortColumn,
-            @Nullable KeyFields fields) {
+            @Nullable KeyFields fields,
+            List<String> columns,
+            boolean keepSpaces) {
+        /** Whether whole rows are stored with the numbers of their columns as names. */
+        boolean numbersColumns() {
+            return fields != null && columns.isEmpty() && header != null && header == 0;
+        }
+
         /** Takes the column of sort keys from the header, unless the flags say something else. */
         private Options withNamedSortColumn(Text text) {
             boolean isOpen = sortColumn == null && fields == null && (header == null || header > 0);
             return isOpen && CsvLayoutDetector.namesSortColumn(text, delimiter)
-                    ? new Options(inputFormat, delimiter, quotes, header, emptyValues, "sort", null)
+                    ? new Options(
+                            inputFormat, delimiter, quotes, header, emptyValues, "sort", null, columns, keepSpaces)
                     : this;
         }
     }
@@ -71,6 +81,10 @@ public record InputLayout(
                 throw new IOException(name + " contains JSON, not a table. Use --format json");
             }
             return new CsvLayoutDetector(text, name, options).decide(inputFormat);
+        }
+        if (!options.columns().isEmpty()) {
+            throw new IOException(
+                    "--columns is for tables, and " + name + " is not read as one. Use --format csv or tsv");
         }
         if (options.sortColumn() != null) {
             throw new IOException("--sort-column is for tables, and " + name + " is not read as one. In JSON, name the"
@@ -116,7 +130,15 @@ public record InputLayout(
         return switch (inputFormat) {
             case LINES -> new Lines(text.reader()).asKeys(skipped);
             case CSV, TSV ->
-                new CsvEntries(new CsvRows(text.reader(), delimiter, options.quotes()), this, options, omissions);
+                new CsvEntries(
+                        new CsvRows(
+                                text.reader(),
+                                delimiter,
+                                options.quotes(),
+                                options.keepSpaces() ? null : omissions::trimmedCell),
+                        this,
+                        options,
+                        omissions);
             case JSON -> new ExportedEntries(new JsonEntries(text.reader(), source, objects));
             case JSONL -> new ExportedEntries(new Lines(text.reader()).asJson(objects));
         };

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import dev.gramme.model.json.JsonLimits;
 import dev.gramme.model.text.Printable;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -122,6 +124,9 @@ final class JsonKeyValue {
 
     /** Returns the first line of Jackson's message. The others describe positions in its buffer. */
     static String firstLine(Exception e) {
+        if (e instanceof StreamConstraintsException limit) {
+            return "the JSON " + JsonLimits.describe(limit);
+        }
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("can't be read");
     }
 }

@@ -43,7 +43,7 @@ public record KeyFields(String key, @Nullable String sort) {
                 if (name.isEmpty() && names.indexOf("") != i) {
                     throw new BadEntryException(
                             line,
-                            "has a value in column " + (i + 1) + ", which has no name in the header. Name the column,"
+                            "has a value in column " + (i + 1) + ", which has no name. Name the column,"
                                     + " or put quotes around a value that contains the delimiter");
                 }
                 json.writeStringField(name, cell);

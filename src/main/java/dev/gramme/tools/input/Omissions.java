@@ -9,6 +9,22 @@ public final class Omissions {
 
     private final Set<String> fields = new TreeSet<>();
     private long blankRows;
+    private long trimmedCells;
+    private long firstTrimmedLine;
+
+    void trimmedCell(long line) {
+        if (trimmedCells++ == 0) {
+            firstTrimmedLine = line;
+        }
+    }
+
+    public long trimmedCells() {
+        return trimmedCells;
+    }
+
+    public long firstTrimmedLine() {
+        return firstTrimmedLine;
+    }
 
     void blankRow() {
         blankRows++;

@@ -42,33 +42,65 @@ public final class SortKeyOrder {
                     "(?:[-./\\d]{10} )?(?:\\d:\\d\\d\\b|\\d\\d:[\\d:]+ ?[ap]m)"),
             Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern SORTED_DATE = Pattern.compile("\\d{4}([-./])\\d\\d\\1\\d\\d|\\d\\d:\\d\\d");
+    private static final int MIN_SAMPLE = 1_000;
+
     /** The digits before the point of the first number; negative until there is one. */
     private int firstWidth = -1;
 
     private @Nullable String firstTimeFormat;
 
-    /** Returns a warning if this sort key may be out of order among those before it, or else null. */
-    public @Nullable String warning(byte[] sort) {
-        String text = new String(sort, StandardCharsets.ISO_8859_1);
-        if (UNSORTED_DATE.matcher(text).lookingAt()) {
-            return DATES;
+    private long keys;
+    private long numbers;
+    private long times;
+    private boolean areNumbersUnordered;
+    private @Nullable String timeWarning;
+
+    /**
+     * Returns a warning about the kind that most sort keys have, or null. A few numbers or dates among titles get none.
+     *
+     * @param isComplete whether the input has ended. Until then, a short beginning is not judged
+     */
+    public @Nullable String warning(boolean isComplete) {
+        if (!isComplete && keys < MIN_SAMPLE) {
+            return null;
         }
+        if (2 * numbers > keys) {
+            return areNumbersUnordered ? NUMBERS : null;
+        }
+        return 2 * times > keys ? timeWarning : null;
+    }
+
+    public void add(byte[] sort) {
+        String text = new String(sort, StandardCharsets.ISO_8859_1);
         Matcher number = NUMBER.matcher(text);
-        if (number.matches()) {
+        keys++;
+        if (UNSORTED_DATE.matcher(text).lookingAt()) {
+            times++;
+            timeWarning = DATES;
+        } else if (SORTED_DATE.matcher(text).lookingAt()) {
+            times++;
+            if (timeWarning == null && hasOtherFormat(TIME.matcher(text))) {
+                timeWarning = TIMES;
+            }
+        } else if (number.matches()) {
+            numbers++;
             int width = number.group("whole").length();
             firstWidth = firstWidth < 0 ? width : firstWidth;
-            boolean isPlain = number.group("sign") == null && number.group("exponent") == null;
-            return isPlain && width == firstWidth ? null : NUMBERS;
+            areNumbersUnordered |=
+                    number.group("sign") != null || number.group("exponent") != null || width != firstWidth;
         }
-        Matcher time = TIME.matcher(text);
+    }
+
+    private boolean hasOtherFormat(Matcher time) {
         if (!time.matches()) {
-            return null;
+            return false;
         }
         // Before an offset, the precision matters too: 12:00:00.5Z sorts before 12:00:00Z.
         String offset = time.group("offset");
         String format = time.group("separator")
                 + (offset == null ? "" : time.group("clock").length() + offset);
         firstTimeFormat = Objects.requireNonNullElse(firstTimeFormat, format);
-        return format.equals(firstTimeFormat) ? null : TIMES;
+        return !format.equals(firstTimeFormat);
     }
 }

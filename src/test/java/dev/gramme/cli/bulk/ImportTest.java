@@ -23,8 +23,8 @@ class ImportTest {
     @Test
     void an_import_that_runs_out_of_memory_has_failed(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("words"), "one\ntwo\n");
-        InputLayout.Options options =
-                new InputLayout.Options(InputFormat.LINES, null, Quotes.AUTO, null, false, null, null);
+        InputLayout.Options options = new InputLayout.Options(
+                InputFormat.LINES, null, Quotes.AUTO, null, false, null, null, List.of(), false);
         try (Text text = Text.open(Input.of(new Address(file.toString()), new LocationFlags()), null)) {
             ValidEntries records = new ValidEntries(
                     InputLayout.of(text, "words", options).read(text, options, new Omissions()), false, 0);

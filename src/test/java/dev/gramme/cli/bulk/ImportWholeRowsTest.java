@@ -80,6 +80,12 @@ class ImportWholeRowsTest {
     @CsvSource(delimiter = '|', textBlock = """
         id\\n1                     | --key-field id                 | 1={"id":"1"}
         ,id\\n0,a                  | --key-field id                 | a={"":"0","id":"a"}
+        1,2,                       | --key-field 1 --header 0       | 1={"1":"1","2":"2","3":""}
+        2;1                        | --key-field 1 --sort-field 2 --header 0 | 2/1={"1":"2","2":"1"}
+        a;1,5;x                    | --key-field id --columns id,n,t | a={"id":"a","n":"1,5","t":"x"}
+        x,x\\na,1                  | --key-field id --columns id,n --header 1 | a={"id":"a","n":"1"}
+        0,1\\na,b                  | --key-field 1                  | b={"0":"a","1":"b"}
+        n, id\\n x ,a              | --key-field id --keep-spaces   | a={"n":" x ","id":"a"}
         ID,id\\n1,2                | --key-field id                 | 2={"ID":"1","id":"2"}
         id,n\\n1                   | --key-field id --empty-values  | 1={"id":"1","n":""}
         by,me\\nid,n\\n,kg\\n1,2   | --key-field id --header 3      | 1={"id":"1","n":"2"}
@@ -107,6 +113,13 @@ class ImportWholeRowsTest {
     @CsvSource(delimiter = '|', textBlock = """
         who,n\\na,1          | --key-field id                | has no column 'id'
         id,n\\na,1           | --key-field id --sort-field x | Give --sort-field a name
+        1,Ann\\n2,Bob        | --key-field 1                 | with --header 0
+        7,Ann\\n1,Bob        | --key-field 1                 | with --header 0
+        7,Ann                | --key-field id                | with --columns
+        7,Ann                | --key-field 3 --header 0      | has no column '3', only 1, 2
+        7;1,5                | --key-field 1 --header 0      | Use --delimiter
+        7,Ann,x              | --key-field a --columns a,b   | has a value in column 3
+        7,Ann                | --key-field a --columns a,a   | a different name
         id,n,n\\na,1,2       | --key-field id                | two columns 'n'
         a,1\\nid,n\\nb,2     | --key-field id                | use --header 2
         id,n\\na,1,2         | --key-field id                | line 2: has a value in column 3
@@ -159,5 +172,39 @@ class ImportWholeRowsTest {
             assertThatThrownBy(() -> DynamoDbItems.reader(new Text(new StringReader(export), export, true), null))
                     .hasMessageContaining("DYNAMODB_JSON");
         }
+    }
+
+    @Test
+    void trimmed_cells_are_counted() {
+        String table = "id,a,b\r\n1, \" x\"\" , \r\n\" ,a b\r\n2, x ,5\" \r\n3,,y ";
+
+        assertThat(runImport(table, "--key-field id").err()).contains("3 cells were trimmed, first on line 4");
+        assertThat(runImport("id\tn\tt\n1\t\ta b\n", "--key-field id").err()).doesNotContain("trimmed");
+    }
+
+    @Test
+    void a_few_numbers_and_dates_among_titles_get_no_warning() {
+        Run run = runImport("y,t\n1,9\n1,300\n1,11-11-11\n1,Up\n1,Heat", "--key-field y --sort-field t");
+
+        assertThat(written()).hasSize(5);
+        assertThat(run.err()).doesNotContain("warning");
+    }
+
+    @Test
+    void the_limits_of_the_parsers_are_explained() {
+        assertThat(runImport("id,t\n1,\"open\n" + "2,a longer text\n".repeat(1_300_000), "--key-field id")
+                        .err())
+                .contains("line 2: a cell begins with a quote that is not closed");
+        assertThat(runImport("{\"id\":" + "[".repeat(1_001) + "]".repeat(1_001) + "}", "--key-field id")
+                        .err())
+                .contains("line 1: the JSON is nested more than 1000 levels deep");
+    }
+
+    @Test
+    void a_value_that_no_batch_can_hold_is_not_sent() {
+        Run run = runImport("id,t\n1,a\n2," + "x".repeat(17 << 20), "--key-field id --skip-bad-rows");
+
+        assertThat(run.err()).contains("(line 3)", "too large for a value");
+        assertThat(written().size()).isOne();
     }
 }

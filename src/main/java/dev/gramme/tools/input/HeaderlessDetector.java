@@ -1,0 +1,86 @@
+package dev.gramme.tools.input;
+
+import dev.gramme.tools.input.CsvLayoutDetector.Row;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the delimiter of a table whose columns are named by {@code --columns}, or else by their numbers. */
+final class HeaderlessDetector {
+    private final String name;
+    private final KeyFields fields;
+    private final InputLayout.Options options;
+
+    /** This delimiter gives so many rows of this width. */
+    private record Shape(char delimiter, int width, long rows) {}
+
+    /** @param name the name of the input, for messages */
+    HeaderlessDetector(String name, KeyFields fields, InputLayout.Options options) {
+        this.name = name;
+        this.fields = fields;
+        this.options = options;
+    }
+
+    static List<String> numbers(int first, int count) {
+        return IntStream.range(first, first + count).mapToObj(Integer::toString).toList();
+    }
+
+    /** The parameters are those of {@link HeaderDetector#decide}. */
+    InputLayout decide(Text text, InputFormat inputFormat, @Nullable Character given, long above) throws IOException {
+        long skipped = above + Objects.requireNonNullElse(options.header(), 0);
+        String usual = inputFormat == InputFormat.TSV ? "\t" : CsvLayoutDetector.DELIMITERS;
+        Shape shape = bestShape(text, given == null ? usual : given.toString(), skipped);
+        List<String> names = options.columns().isEmpty() ? numbers(1, shape.width) : options.columns();
+        for (String wanted : List.of(fields.key(), Objects.requireNonNullElse(fields.sort(), fields.key()))) {
+            if (CsvRows.indexOf(names, wanted) < 0) {
+                throw new IOException(name + " has no column '" + wanted + "', only "
+                        + InputLayout.shortened(String.join(", ", names))
+                        + ". Use one of these, or name all columns with --columns");
+            }
+        }
+        return new InputLayout(
+                inputFormat,
+                shape.delimiter,
+                skipped,
+                null,
+                names,
+                JsonSource.PLAIN,
+                "a table with " + CsvLayoutDetector.nameOf(shape.delimiter)
+                        + " between its columns and no header; all cells are stored as strings");
+    }
+
+    private Shape bestShape(Text text, String delimiters, long skipped) throws IOException {
+        List<Shape> all = delimiters
+                .chars()
+                .mapToObj(delimiter -> shapeOf(text, (char) delimiter, skipped))
+                .filter(shape -> shape.width > 1)
+                .sorted(Comparator.comparingLong(Shape::rows).reversed())
+                .toList();
+        List<Shape> named = all.stream()
+                .filter(shape -> shape.width == options.columns().size())
+                .toList();
+        List<Shape> shapes = named.isEmpty() ? all : named;
+        if (shapes.size() > 1 && shapes.get(1).rows >= CsvLayoutDetector.MIN_RIVAL_SHARE * shapes.get(0).rows) {
+            throw CsvLayoutDetector.ambiguous(name, shapes.get(0).delimiter, shapes.get(1).delimiter);
+        }
+        return shapes.isEmpty() ? new Shape(delimiters.charAt(0), 1, 0) : shapes.getFirst();
+    }
+
+    /** Returns the most frequent width, and in a tie the greater one. */
+    private Shape shapeOf(Text text, char delimiter, long skipped) {
+        return CsvLayoutDetector.rows(text, delimiter, options.quotes(), skipped).stream()
+                .collect(Collectors.groupingBy(Row::width, TreeMap::new, Collectors.counting()))
+                .reversed()
+                .entrySet()
+                .stream()
+                .max(Map.Entry.comparingByValue())
+                .map(most -> new Shape(delimiter, most.getKey(), most.getValue()))
+                .orElse(new Shape(delimiter, 1, 0));
+    }
+}
