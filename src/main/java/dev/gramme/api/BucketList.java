@@ -27,5 +27,10 @@ public record BucketList(
             long keys,
 
             @Schema(description = "The estimated size of one replica of the bucket, in bytes.")
-            long bytes) {}
+            long bytes,
+
+            @Schema(description = "The name of the DynamoDB table whose items the bucket holds, if any.")
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            @Nullable
+            String tableName) {}
 }

@@ -13,6 +13,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.util.concurrent.EventExecutor;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.quarkus.vertx.http.HttpServerStart;
+import io.quarkus.vertx.http.HttpsServerStart;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.impl.Http1xOrH2CHandler;
@@ -28,7 +29,8 @@ import jakarta.inject.Singleton;
  *
  * <p>Vert.x has no hook before the upgrade. So this class installs a chain of Netty handlers: {@link NewConnections} on
  * each listening channel gives each connection a {@link FirstBytes}, which waits for Vert.x's upgrade handler and puts
- * a {@link FirstRequest} before it. That one removes the {@code Upgrade} header from a request that would suffer.
+ * a {@link FirstRequest} before it. That one removes the {@code Upgrade} header from a request that would suffer. New
+ * connections, also those with TLS, get {@link OversizedHeads} in the same way.
  */
 @Singleton
 public class CleartextUpgrades implements HttpServerOptionsCustomizer {
@@ -43,6 +45,14 @@ public class CleartextUpgrades implements HttpServerOptionsCustomizer {
     }
 
     void watchConnections(@ObservesAsync HttpServerStart started, Vertx vertx) {
+        watchListeners(vertx);
+    }
+
+    void watchTlsConnections(@ObservesAsync HttpsServerStart started, Vertx vertx) {
+        watchListeners(vertx);
+    }
+
+    private static void watchListeners(Vertx vertx) {
         for (EventExecutor acceptor : ((VertxInternal) vertx).getAcceptorEventLoopGroup()) {
             acceptor.execute(() -> ((SingleThreadEventLoop) acceptor)
                     .registeredChannelsIterator()
@@ -58,7 +68,7 @@ public class CleartextUpgrades implements HttpServerOptionsCustomizer {
     private static final class NewConnections extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object connection) {
-            ((Channel) connection).pipeline().addFirst(new FirstBytes());
+            ((Channel) connection).pipeline().addFirst(new OversizedHeads.Installer(), new FirstBytes());
             context.fireChannelRead(connection);
         }
     }

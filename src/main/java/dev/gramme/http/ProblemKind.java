@@ -106,6 +106,8 @@ public enum ProblemKind {
     METADATA_TOO_LARGE(
             413, "The metadata is too large", "Put large metadata into the value, or under a key of its own."),
     KEY_TOO_LONG(414, "The key is too long", "Use a shorter key, for example a hash of this one."),
+    URL_TOO_LONG(414, "The URL is too long", "Use shorter keys and parameters."),
+    HEADERS_TOO_LARGE(431, "The headers are too large", "Send less metadata, or fewer cookies."),
     UNSUPPORTED_TYPE(415, "The operation does not accept this content type", "Send application/json."),
     RENEWAL_WITH_BODY(
             415,

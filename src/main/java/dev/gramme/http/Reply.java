@@ -29,6 +29,11 @@ public final class Reply {
         INDETERMINATE
     }
 
+    private static final AsciiString POLICY = latin1("Content-Security-Policy");
+    private static final AsciiString SANDBOX = latin1("sandbox");
+    private static final AsciiString TYPE_OPTIONS = latin1("X-Content-Type-Options");
+    private static final AsciiString NO_SNIFFING = latin1("nosniff");
+
     private final int status;
     private final Ending ending;
     /** Names and values, alternating. */
@@ -161,6 +166,10 @@ public final class Reply {
         if (body != null) {
             // Vert.x computes the length from the body, and the answer to a HEAD has none.
             head.set(latin1(HttpHeaders.CONTENT_LENGTH), Integer.toString(body.size()));
+        }
+        if (body != null || status == 304) {
+            // A stored page must not run in the console's origin. A 304 also protects a copy that a browser has cached.
+            head.add(POLICY, SANDBOX).add(TYPE_OPTIONS, NO_SNIFFING);
         }
         HttpDate.setDate(head);
     }

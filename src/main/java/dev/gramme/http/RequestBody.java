@@ -3,6 +3,7 @@ package dev.gramme.http;
 import dev.gramme.model.version.Bytes;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
@@ -24,10 +25,11 @@ public final class RequestBody {
     /** An event loop reads or writes so many bytes by itself. More would hold up the requests of others. */
     private static final int QUICK_BYTES = 256 << 10;
 
+    private final Vertx vertx;
     private final HttpServerRequest request;
     private final BodyMemory.Share memory;
     private final int maxBytes;
-    private final long deadlineNanos;
+    private final int maxMillis;
     private final ProblemKind tooLarge;
     private final UniEmitter<? super Bytes> emitter;
     /** The first chunk. A body that has no other is copied only once, at its end. */
@@ -37,15 +39,18 @@ public final class RequestBody {
     private byte @Nullable [] joined;
 
     private int size;
+    /** Negative until the body has kept the node waiting. */
+    private long timer = -1;
     /** Whether the emitter has its result. Later events are ignored. */
     private boolean done;
 
     private RequestBody(
             RoutingContext http, int maxBytes, int maxMillis, ProblemKind tooLarge, UniEmitter<? super Bytes> emitter) {
+        this.vertx = http.vertx();
         this.request = http.request();
         this.memory = BodyMemory.of(http);
         this.maxBytes = maxBytes;
-        this.deadlineNanos = System.nanoTime() + maxMillis * 1_000_000L;
+        this.maxMillis = maxMillis;
         this.tooLarge = tooLarge;
         this.emitter = emitter;
     }
@@ -53,7 +58,7 @@ public final class RequestBody {
     /**
      * Reads the body. Call this once, on the request's event loop, before any byte of the body was handled.
      *
-     * @param maxMillis the time for the whole body. There is no timer: it is checked whenever a chunk arrives
+     * @param maxMillis the time for the whole body
      * @param tooLarge the problem for a body of more than {@code maxBytes}
      */
     public static Uni<Bytes> read(RoutingContext http, int maxBytes, int maxMillis, ProblemKind tooLarge) {
@@ -112,6 +117,25 @@ public final class RequestBody {
         request.endHandler(ended -> complete());
         request.handler(this::chunk);
         request.resume();
+        // Most bodies have arrived with their headers, and need no timer.
+        vertx.runOnContext(later -> {
+            if (!done) {
+                timer = vertx.setTimer(Math.max(1, maxMillis), id -> timeOut());
+            }
+        });
+    }
+
+    private void timeOut() {
+        if (!done) {
+            fail(ProblemKind.BODY_TIMEOUT, "the body timed out after " + size + " bytes");
+        }
+    }
+
+    private void finish() {
+        done = true;
+        if (timer >= 0) {
+            vertx.cancelTimer(timer);
+        }
     }
 
     private void chunk(Buffer chunk) {
@@ -120,8 +144,6 @@ public final class RequestBody {
         }
         if (size + (long) chunk.length() > maxBytes) {
             fail(tooLarge, "the body has more than " + maxBytes + " bytes, which is the limit");
-        } else if (System.nanoTime() - deadlineNanos > 0) {
-            fail(ProblemKind.BODY_TIMEOUT, "the body timed out after " + size + " bytes");
         } else if (!memory.takeBody((long) size + chunk.length())) {
             fail(BodyMemory.exhausted());
         } else if (size == 0) {
@@ -148,7 +170,7 @@ public final class RequestBody {
 
     private void complete() {
         if (!done) {
-            done = true;
+            finish();
             Bytes body = Bytes.of(bytes());
             // The request keeps this handler for as long as its answer is unsent.
             joined = null;
@@ -165,7 +187,7 @@ public final class RequestBody {
 
     private void interrupted(Throwable cause) {
         if (!done) {
-            done = true;
+            finish();
             String detail = "the body ended early, after " + size + " bytes: " + cause.getMessage();
             emitter.fail(ProblemKind.BAD_BODY.exception(detail));
         }
@@ -176,7 +198,7 @@ public final class RequestBody {
     }
 
     private void fail(ProblemException refusal) {
-        done = true;
+        finish();
         discard(request);
         emitter.fail(refusal);
     }

@@ -46,10 +46,7 @@ public final class RestLimits {
         return (int) config.get(Settings.LIMITS_METADATA_BYTES).asLongValue();
     }
 
-    /**
-     * The longest time for a whole body, in milliseconds. It is checked when bytes arrive; the idle timeout ends silent
-     * connections.
-     */
+    /** The longest time for a whole body, in milliseconds. */
     public int bodyMillis() {
         return (int) config.get(Settings.LIMITS_BODY_MILLIS).toMillis();
     }

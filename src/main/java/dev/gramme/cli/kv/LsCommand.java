@@ -203,7 +203,7 @@ public final class LsCommand extends Subcommand {
             for (BucketList.BucketSize size : page.buckets()) {
                 lines.append(Json.tree(size)).append('\n');
                 table.row(
-                        json ? size.bucket() : shownName(size.bucket()),
+                        json ? size.bucket() : shownName(size.bucket(), size.tableName()),
                         String.format(Locale.ROOT, "%,d", size.keys()),
                         Units.bytes(size.bytes()));
             }
@@ -212,8 +212,11 @@ public final class LsCommand extends Subcommand {
         System.out.print(json ? lines : table);
     }
 
-    /** The name of a table's bucket has only the beginning of the table's name, so that comes from its definition. */
-    private String shownName(String bucket) {
+    /** A node before 0.7 lists no names of tables, so these come from their definitions. */
+    private String shownName(String bucket, @Nullable String tableName) {
+        if (tableName != null) {
+            return tableName + " (table)";
+        }
         if (!TableBuckets.isReserved(bucket)) {
             return bucket;
         }

@@ -2,6 +2,7 @@ package dev.gramme.http.rest;
 
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Json;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
+import dev.gramme.model.json.JsonLimits;
 import dev.gramme.model.json.LoneSurrogates;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
@@ -36,6 +38,8 @@ public final class JsonBody {
                 checkUnicode(object);
                 return object;
             }
+        } catch (StreamConstraintsException e) {
+            throw invalid("the body " + JsonLimits.describe(e));
         } catch (IOException e) {
             throw invalid("the body is not JSON" + place(e, false));
         }

@@ -41,6 +41,15 @@ class LsCommandTest {
     }
 
     @Test
+    void tables_cost_no_request_of_their_own() {
+        node.answering(asked -> Reply.json(
+                "{\"buckets\":[{\"bucket\":\"dynamodb.shop.0123456789abcdef.000001s\",\"tableName\":\"shop\"}]}"));
+        Terminal.Run run = Terminal.run("ls", "--url", node.url());
+        assertEquals("shop (table)", run.out().lines().toList().getLast().split("  ", 2)[0]);
+        assertEquals(List.of("GET /v1/buckets"), node.uris());
+    }
+
+    @Test
     void ls_prints_json_lines() {
         Terminal.Run run = Terminal.run("ls", "b", "--json", "--url", node.url());
         assertEquals("{\"key\":\"a 1\"}\n{\"key\":\"a 2\"}\n{\"keyBase64\":\"/w==\"}\n", run.out());

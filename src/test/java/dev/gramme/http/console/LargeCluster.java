@@ -277,7 +277,7 @@ public final class LargeCluster implements AutoCloseable {
                 .mapToObj("bucket-%05d"::formatted)
                 .filter(name -> name.compareTo(after) > 0)
                 .limit(BUCKETS_ON_A_PAGE)
-                .map(name -> new BucketList.BucketSize(name, KEYS, KEYS * 1_000L))
+                .map(name -> new BucketList.BucketSize(name, KEYS, KEYS * 1_000L, null))
                 .toList();
         String last = page.isEmpty() ? "" : page.getLast().bucket();
         return new BucketList(page, page.size() < BUCKETS_ON_A_PAGE ? null : "/v1/buckets?after=" + last);

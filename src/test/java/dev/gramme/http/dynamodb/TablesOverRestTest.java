@@ -198,4 +198,12 @@ class TablesOverRestTest {
 
         dynamo.get("orders", "{id:{S:'ann'}, nr:{N:'-1.5'}}").is("{Item:" + order + "}");
     }
+
+    @Test
+    void the_list_of_buckets_has_the_whole_names_of_tables() throws Exception {
+        String name = "long".repeat(20);
+        dynamo.create(table(name, "id:S"));
+
+        assertThat(send("GET", "/v1/buckets", "").body()).contains("\"tableName\":\"" + name + '"');
+    }
 }

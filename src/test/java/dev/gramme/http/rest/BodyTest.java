@@ -1,5 +1,6 @@
 package dev.gramme.http.rest;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,6 +16,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.URL;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
@@ -183,6 +185,58 @@ class BodyTest {
             RawHttp.Answer answer = http.send("GET", "/v1/kv/b/k", "", "Accept-Encoding: gzip, br");
             assertEquals(5_000, answer.body().length);
             assertFalse(answer.head().toLowerCase(Locale.ROOT).contains("content-encoding"));
+        }
+    }
+
+    @Test
+    void no_route_lets_a_stored_page_run_in_the_origin_of_the_node() throws IOException {
+        try (RawHttp http = new RawHttp(server)) {
+            String tag = http.send("PUT", "/v1/kv/b/k", "<p>", "Content-Type: text/html")
+                    .header("ETag");
+            assertSandboxed(200, http.send("GET", "/v1/kv/b/k", ""));
+            assertSandboxed(200, http.send("HEAD", "/v1/kv/b/k", ""));
+            assertSandboxed(304, http.send("GET", "/v1/kv/b/k", "", "If-None-Match: " + tag));
+            http.send("PUT", "/v1/kv/b/k", "<svg/>", "Content-Type: image/svg+xml");
+            assertSandboxed(300, http.send("GET", "/v1/kv/b/k", "", "Accept: multipart/mixed"));
+            for (String path : List.of("/v1/kv/b/k?resolve=latest", "/v1/kv/b?values=true", "/v1/explain/b/k")) {
+                assertSandboxed(200, http.send("GET", path, ""));
+            }
+            assertSandboxed(200, http.send("POST", "/v1/batch", "{\"op\":\"get\",\"bucket\":\"b\",\"key\":\"k\"}"));
+        }
+    }
+
+    private static void assertSandboxed(int status, RawHttp.Answer answer) {
+        assertEquals(status, answer.status(), answer::text);
+        assertEquals("sandbox", answer.header("Content-Security-Policy"));
+        assertEquals("nosniff", answer.header("X-Content-Type-Options"));
+    }
+
+    @Test
+    void a_url_or_headers_over_the_limit_get_a_problem() throws IOException {
+        assertTrue(RawHttp.ask(server, "GET", "/v1/kv/b/" + "k".repeat(16_000)).isProblem("key-too-long"));
+        assertTrue(RawHttp.ask(server, "GET", "/v1/kv/b/" + "k".repeat(16_384)).isProblem("url-too-long"));
+        try (RawHttp http = new RawHttp(server)) {
+            assertEquals(
+                    404,
+                    http.send("GET", "/v1/kv/b/k", "", "X: " + "x".repeat(32_000))
+                            .status());
+            assertTrue(http.send("GET", "/v1/kv/b/k", "", "X: " + "x".repeat(32_768))
+                    .isProblem("headers-too-large"));
+        }
+    }
+
+    @Test
+    void json_beyond_the_limits_of_the_parser_is_not_called_invalid() throws IOException {
+        String deep = "{\"json\":" + "[".repeat(1_001) + "]".repeat(1_001) + "}";
+        try (RawHttp http = new RawHttp(server)) {
+            assertThat(http.send("POST", "/v1/batch", "[{}," + deep + "]").text())
+                    .contains("operation 2 is nested more than 1000 levels deep");
+            assertThat(http.send("POST", "/v1/batch", "{\"json\":" + "1".repeat(1_001) + "}")
+                            .text())
+                    .contains("line 1 has a number of more than 1000 digits");
+            assertThat(http.send("PUT", "/v1/buckets/b", "{\"" + "n".repeat(60_000) + "\":1}")
+                            .text())
+                    .contains("the body has a field name of more than 50000");
         }
     }
 }

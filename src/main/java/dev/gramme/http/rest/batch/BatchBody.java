@@ -3,12 +3,14 @@ package dev.gramme.http.rest.batch;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import dev.gramme.api.Json;
 import dev.gramme.http.Chunks;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.JsonBody;
+import dev.gramme.model.json.JsonLimits;
 import dev.gramme.model.version.Bytes;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -89,6 +91,8 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
                 if (parser.nextToken() != null) {
                     throw new JsonParseException(parser, "more text follows", parser.currentTokenLocation());
                 }
+            } catch (StreamConstraintsException e) {
+                throw beyondLimit("operation " + count, e);
             } catch (IOException | NumberFormatException e) {
                 throw invalid("the body is not a single JSON array" + JsonBody.place(e, false));
             }
@@ -121,6 +125,8 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
                             + " @FILE, because -d removes line breaks");
                 }
                 return operation;
+            } catch (StreamConstraintsException e) {
+                throw beyondLimit("line " + number, e);
             } catch (IOException | NumberFormatException e) {
                 throw invalid("line " + number + " is not a JSON object" + JsonBody.place(e, true));
             }
@@ -168,6 +174,12 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
 
     private static ProblemException tooLarge(String what) {
         return ProblemKind.BATCH_TOO_LARGE.failed("the batch has " + what);
+    }
+
+    private static ProblemException beyondLimit(String what, StreamConstraintsException limit) {
+        return ProblemKind.BAD_BODY.failed(
+                what + " " + JsonLimits.describe(limit),
+                "Send such a value in the field text or base64 instead of json.");
     }
 
     private static ProblemException invalid(String detail) {

@@ -10,6 +10,9 @@ import dev.gramme.http.listing.BucketListing;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RequestCoordinator;
@@ -22,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Answers {@code GET /v1/buckets} for {@link BucketResource}, with one page of a {@link BucketListing}. */
@@ -86,13 +90,15 @@ public final class BucketListings {
         return last <= 0 ? head : head + LETTERS.charAt(last - 1) + "z".repeat(LONGEST_NAME - prefix.length());
     }
 
-    private static Reply reply(RoutingContext http, BucketListing listing, String prefix) {
+    private Reply reply(RoutingContext http, BucketListing listing, String prefix) {
+        Catalogue catalogue = buckets.catalogue();
         Client client = Client.of(http);
         List<BucketList.BucketSize> sizes = listing.sizes().values().stream()
                 .filter(size -> size.bucket().startsWith(prefix))
                 // Grants know the bucket of a table by another name.
                 .filter(size -> client == null || client.may(Permission.READ, size.bucket()))
-                .map(size -> new BucketList.BucketSize(size.bucket(), size.keys(), size.bytes()))
+                .map(size -> new BucketList.BucketSize(
+                        size.bucket(), size.keys(), size.bytes(), tableName(catalogue.get(size.bucket()))))
                 .toList();
         if (!listing.isCut() || sizes.isEmpty() || !listing.sizes().lastKey().startsWith(prefix)) {
             return Reply.json(200, new BucketList(sizes, null));
@@ -100,5 +106,15 @@ public final class BucketListings {
         String link = ForwardedPrefix.before(
                 PATH + '?' + AFTER + sizes.getLast().bucket() + (prefix.isEmpty() ? "" : "&prefix=" + prefix), http);
         return Reply.json(200, new BucketList(sizes, link)).header("Link", "<" + link + ">; rel=\"next\"");
+    }
+
+    private static @Nullable String tableName(@Nullable BucketProperties bucket) {
+        if (bucket == null || !(bucket.table() instanceof TableDefinition table) || table.isDeleted()) {
+            return null;
+        }
+        return TableBuckets.tableOf(
+                bucket.bucket(),
+                () -> Stream.ofNullable(Table.parse(bucket.bucket(), table.text()))
+                        .map(Table::name));
     }
 }

@@ -66,8 +66,7 @@ public class EchoResource {
                 .header(KvReplies.ETAG, "\"0000000000000000-1\"")
                 .header("Last-Modified", "Thu, 01 Jan 1970 00:00:00 GMT")
                 .header("Cache-Control", "no-cache")
-                .header("Vary", "Accept")
-                .header("X-Content-Type-Options", "nosniff");
+                .header("Vary", "Accept");
     }
 
     private static byte[] filled(int bytes) {

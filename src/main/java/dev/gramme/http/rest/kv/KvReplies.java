@@ -123,8 +123,7 @@ public final class KvReplies {
             reply.header(SIBLINGS, Integer.toString(siblings.size()));
         }
         return reply.header(ETAG, tag)
-                .header("Last-Modified", ContentHeaders.httpDate(only == null ? shown.latestTime() : only.time()))
-                .header("X-Content-Type-Options", "nosniff");
+                .header("Last-Modified", ContentHeaders.httpDate(only == null ? shown.latestTime() : only.time()));
     }
 
     private static EntityTag.Form form(ReadRequest request) {

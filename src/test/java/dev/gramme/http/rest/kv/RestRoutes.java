@@ -6,6 +6,7 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.RequestContext;
+import dev.gramme.http.rest.bucket.BucketListings;
 import dev.gramme.http.rest.bucket.BucketResource;
 import dev.gramme.http.rest.bucket.StrongBuckets;
 import dev.gramme.model.request.Reservation;
@@ -29,7 +30,14 @@ public final class RestRoutes {
 
     public static void add(Router router, InProcessNode node, RestLimits limits, RequestRunner runner) {
         StrongBuckets strong = new StrongBuckets(node.buckets(), node.coordinator(), node.accessKeys(), node.changes());
-        BucketResource buckets = new BucketResource(node.buckets(), node.accessKeys(), strong, null, runner, limits);
+        BucketResource buckets = new BucketResource(
+                node.buckets(),
+                node.accessKeys(),
+                strong,
+                new BucketListings(node.coordinator(), node.ring(), node.buckets()),
+                runner,
+                limits);
+        router.get("/v1/buckets").handler(answer(buckets::list));
         router.get("/v1/buckets/:bucket").handler(answer(http -> buckets.get(http.pathParam("bucket"), http)));
         router.put("/v1/buckets/:bucket").handler(answer(http -> buckets.put(http.pathParam("bucket"), http)));
 
