@@ -25,12 +25,16 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lints and tests a copy of clients/typescript. Then builds applications on the release's package, and runs them. */
 @Tag("native-in-ci")
 @Tag("mostly-waits")
 class TypeScriptClientIT {
     private static final String INSTALL = "npm install --ignore-scripts --no-audit --no-fund --prefer-offline";
+    private static final Path RELEASED =
+            Path.of("src/test/resources/released/typescript").toAbsolutePath();
 
     @TempDir
     private static Path directory;
@@ -54,6 +58,7 @@ class TypeScriptClientIT {
                 "", matches("(?s)```ts\n(.*?)```", Files.readString(Path.of("docs/develop/typescript-client.md"))));
         Files.writeString(express.resolve("manual.ts"), manual.replaceFirst("http://[^\"]*", cluster.urls()));
         workspace.run(new ProcessBuilder(".ci/release/npm.sh", express.toString()));
+        run(express, "cp '" + RELEASED + "'/*.ts .");
         run(express, INSTALL + " ./gramme-*-client-npm.tgz && npm run build");
         run(client, INSTALL + " && npm run build");
         Members.awaitComplete(cluster);
@@ -70,6 +75,15 @@ class TypeScriptClientIT {
                 .isNotEmpty()
                 .containsExactlyElementsOf(matches("// => (.*)", manual));
         run(express, "cp ../*.js . && node examples.test.js " + cluster.urls().replace(',', ' '));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "0.6.0")
+    void a_program_for_a_released_client_runs_with_this_one_and_both_read_each_others_data(String version)
+            throws Exception {
+        Path installed = Files.createDirectories(express.resolve(version + "/node_modules/gramme-client"));
+        run(installed, "tar -xzf '" + RELEASED.resolve(version + ".tgz") + "' --strip-components 1");
+        run(express, "cp dist/V.js V && node V/V.js 0 && node dist/V.js 1 && node V/V.js 2".replace("V", version));
     }
 
     @Test
