@@ -37,7 +37,7 @@ final class HeaderlessDetector {
         String usual = inputFormat == InputFormat.TSV ? "\t" : CsvLayoutDetector.DELIMITERS;
         Shape shape = bestShape(text, given == null ? usual : given.toString(), skipped);
         List<String> names = options.columns().isEmpty() ? numbers(1, shape.width) : options.columns();
-        for (String wanted : List.of(fields.key(), Objects.requireNonNullElse(fields.sort(), fields.key()))) {
+        for (String wanted : List.of(fields.key(), fields.sort() instanceof String sort ? sort : fields.key())) {
             if (CsvRows.indexOf(names, wanted) < 0) {
                 throw new IOException(name + " has no column '" + wanted + "', only "
                         + InputLayout.shortened(String.join(", ", names))
