@@ -1,5 +1,6 @@
 // Shows the findings of `gramme doctor`. The node applies the rules, so the console and the command always agree.
 
+import { printable } from './format.js';
 import { html, nothing } from './lib.js';
 
 const STYLES = { critical: 'bad', warning: 'warn', info: 'info' };
@@ -22,9 +23,16 @@ export function verdictOf(findings) {
   return { style: STYLES[worst] ?? 'good', words: VERDICTS[worst] ?? 'Healthy' };
 }
 
-export const adviceFor = (findings) => (findings?.length ? html`<ul>${findings.map(item)}</ul>` : nothing);
+export const adviceFor = (findings) =>
+  findings?.length
+    ? html`<ul>
+        ${findings.map(item)}
+      </ul>`
+    : nothing;
 
 function item({ rule, level, nodes, title, advice }) {
   const text = advice.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part));
-  return html`<li class=${STYLES[level]}><strong>${title}.</strong> ${text} ${LINKS[rule]?.(nodes) ?? nothing}</li>`;
+  return html`<li class=${STYLES[level]}>
+    <strong>${printable(title)}.</strong> ${text} ${LINKS[rule]?.(nodes) ?? nothing}
+  </li>`;
 }

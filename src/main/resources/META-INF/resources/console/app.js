@@ -2,17 +2,20 @@
 // reloaded, shared, and found again with the browser's back button.
 
 import { answers, isSignedIn, NodeGone, Refusal, signIn, signOut } from './api.js';
+import { printable } from './format.js';
+import { forget, identify, identity, may } from './identity.js';
 import { html, nothing, render } from './lib.js';
 import { note } from './notes.js';
 import { follow, lost } from './other-nodes.js';
 
 const VIEWS = [
-  { name: 'cluster', title: 'Cluster' },
+  { name: 'cluster', title: 'Cluster', needs: 'metrics' },
   { name: 'data', title: 'Data', aliases: ['buckets', 'key'] },
-  { name: 'live', title: 'Live' },
-  { name: 'top', title: 'Top' },
-  { name: 'change', title: 'Ring changes' },
-  { name: 'access', title: 'Access' },
+  { name: 'live', title: 'Live', needs: 'metrics' },
+  { name: 'top', title: 'Top', needs: 'metrics' },
+  { name: 'change', title: 'Ring changes', needs: 'metrics' },
+  { name: 'settings', title: 'Settings', needs: 'metrics' },
+  { name: 'access', title: 'Access', needs: 'admin' },
 ];
 
 const RETRY_MILLIS = 2000;
@@ -20,7 +23,6 @@ const RETRY_MILLIS = 2000;
 const main = document.getElementById('main');
 let closing = new AbortController();
 let current;
-let here;
 /** Whether the form for a key is open. */
 let isAsking = false;
 /** Whether the node was gone when a view was to be loaded. */
@@ -143,11 +145,13 @@ const resume = () => (isReloadNeeded ? location.reload() : open());
 function askForKey(problem) {
   closing.abort();
   isAsking = true;
+  forget();
+  drawHead();
   note('view');
   const enter = (event) => {
     event.preventDefault();
     signIn(event.target.elements.secret.value.trim());
-    start();
+    open();
   };
   replace(
     html`<form class="panel sign-in" id="sign-in" @submit=${enter}>
@@ -170,25 +174,39 @@ async function open() {
   closing.abort();
   closing = new AbortController();
   const { signal } = closing;
-  const [name, query] = location.hash.replace(/^#\/?/, '').split('?');
-  const next = VIEWS.find((view) => view.name === name || view.aliases?.includes(name)) ?? VIEWS[0];
-  // Within a view, the previous page stays until the next one is ready, so that nothing flickers.
-  if (next !== current || isAsking) update(html`<p class="quiet" role="status">Loading …</p>`);
   main.ariaBusy = 'true';
-  isAsking = false;
-  current = next;
-  document.title = `${current.title} · Gramme`;
-  drawHead();
-  note('view');
   try {
-    const { show } = await load(current);
-    if (!signal.aborted) await show(pageOf(new URLSearchParams(query), signal));
+    if (!identity) {
+      drawHead();
+      await identify();
+      follow(resume);
+    }
+    if (!signal.aborted) await showView(signal);
   } catch (error) {
     if (signal.aborted) return;
     failed(error, 'view');
     // The node is starting, or too few others can be reached.
     if (error.status === 503) setTimeout(() => signal.aborted || open(), RETRY_MILLIS);
   }
+}
+
+const isAllowed = ({ needs }) => !needs || may(needs);
+
+async function showView(signal) {
+  const [name, query] = location.hash.replace(/^#\/?/, '').split('?');
+  const wanted = VIEWS.find((view) => view.name === name || view.aliases?.includes(name));
+  const next = wanted && isAllowed(wanted) ? wanted : VIEWS.find(isAllowed);
+  // Within a view, the previous page stays until the next one is ready, so that nothing flickers.
+  if (next !== current || isAsking) update(html`<p class="quiet" role="status">Loading …</p>`);
+  isAsking = false;
+  current = next;
+  document.title = `${current.title} · Gramme`;
+  drawHead();
+  note('view');
+  if (wanted && wanted !== next)
+    note('action', `The view ${wanted.title} needs the permission ${wanted.needs}.`, 'info');
+  const { show } = await load(current);
+  if (!signal.aborted) await show(pageOf(new URLSearchParams(query), signal));
 }
 
 async function load(view) {
@@ -204,9 +222,9 @@ async function load(view) {
 
 function drawHead() {
   render(
-    html`<a class="name" href="#/cluster"><img src="icon.svg" alt="" width="22" height="22" />Gramme</a>
+    html`<a class="name" href="#/"><img src="icon.svg" alt="" width="22" height="22" />Gramme</a>
       <nav aria-label="Views">
-        ${VIEWS.map(
+        ${VIEWS.filter((view) => identity && isAllowed(view)).map(
           (view) =>
             html` <a id="view-${view.name}" href="#/${view.name}" aria-current=${view === current ? 'page' : nothing}
               >${view.title}</a
@@ -214,8 +232,9 @@ function drawHead() {
         )}
       </nav>
       <span class="here quiet" id="here"
-        >${here ? html`${here.cluster} <span aria-hidden="true">·</span> ${here.node}` : nothing}</span
+        >${identity?.node ? html`${identity.cluster} <span aria-hidden="true">·</span> ${identity.node}` : nothing}</span
       >
+      ${identity?.name ? html`<span id="user"><span class="quiet less">Signed in as </span>${printable(identity.name)}</span>` : nothing}
       ${
         isSignedIn()
           ? html`<button
@@ -234,17 +253,9 @@ function drawHead() {
   );
 }
 
-function start() {
-  open();
-  follow((told) => {
-    here = told;
-    drawHead();
-  }, resume);
-}
-
 window.addEventListener('hashchange', () => {
   note('action');
   window.scrollTo({ top: 0 });
   open();
 });
-start();
+open();

@@ -38,3 +38,13 @@ export function time(iso) {
 /** A list as in a sentence: `n1, n2 and n3`. */
 export const list = (names) =>
   names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+
+const ESCAPES = { '\n': '\\n', '\t': '\\t', '\r': '\\r' };
+const escaped = (unit) => ESCAPES[unit] ?? `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+
+/** Escapes the invisible characters of a name, as `gramme ls` does, so that it can't pass for another. */
+export const printable = (name) =>
+  name.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (found) => found.split('').map(escaped).join(''));
+
+/** Escapes only the characters that reorder a text. */
+export const inOrder = (text) => text.replace(/[\u202a-\u202e\u2066-\u2069]/g, escaped);

@@ -1,5 +1,7 @@
 // A key is text, or any other bytes. Then it is known in Base64. The same holds for the sort key of a record.
 
+import { printable } from './format.js';
+
 const FIELDS = ['key', 'keyBase64', 'sort', 'sortBase64'];
 
 /** The fields that name a key or record, from anything that has them. */
@@ -20,7 +22,8 @@ export const withoutSort = ({ key, keyBase64 }) => (key === undefined ? { keyBas
 export const kindOf = (key) => (isRecord(key) ? 'record' : 'key');
 
 /** The key, and for a record also its sort key, for people. */
-export const partsOf = (key) => parts(key).map(([text, base64]) => text ?? `${base64} (Base64)`);
+export const partsOf = (key) =>
+  parts(key).map(([text, base64]) => (text === undefined ? `${base64} (Base64)` : printable(text)));
 
 export const nameOf = (key) => partsOf(key).join(' / ');
 
@@ -29,6 +32,15 @@ export function pathOf(key) {
   if (parts(key).some(([text]) => text === '.' || text === '..')) return undefined;
   return parts(key).map(segment).join('/');
 }
+
+/** A text that sorts as the bytes of the key do, and then those of the sort key. */
+export const orderOf = (key) =>
+  parts(key)
+    .map(([text, base64]) =>
+      text === undefined ? [...atob(base64)].map((byte) => byte.charCodeAt(0)) : new TextEncoder().encode(text),
+    )
+    .map((bytes) => String.fromCharCode(...Array.from(bytes, (byte) => byte + 1)))
+    .join('\0');
 
 const parts = (key) => [[key.key, key.keyBase64], ...(isRecord(key) ? [[key.sort, key.sortBase64]] : [])];
 

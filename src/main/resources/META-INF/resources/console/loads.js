@@ -1,38 +1,27 @@
-// What the nodes do, asked again and again. The lines go on when another view opens.
+// What the nodes do right now. For members before 0.7, which keep no history, this is all that the charts have.
 
 import { get } from './api.js';
 
-/** Five minutes, if a view asks every two seconds. */
-const KEPT = 150;
+const KEPT_SECONDS = 3600;
 
-/** The numbers of a node between two answers. */
-export const LINES = ['rate', 'p50', 'p99', 'p999', 'hints', 'background', 'repaired', 'left'];
-
-/** When the nodes were asked, in seconds since 1970. */
-export const times = [];
-/** By node: its last report, and a line of values for each of LINES. */
+/** By node: its last `report`, its measures `now`, and the earlier ones that this tab has `seen`. */
 export const nodes = new Map();
 
 export async function ask() {
   const { nodes: answers } = await get('v1/cluster/load');
-  times.push(Date.now() / 1000);
+  const before = new Map(nodes);
+  nodes.clear();
   for (const { node, report } of answers) {
-    const known = nodes.get(node) ?? {
-      lines: Object.fromEntries(LINES.map((line) => [line, Array(times.length - 1).fill(null)])),
-    };
-    const values = report && known.report ? between(known.report, report) : {};
-    for (const line of LINES) known.lines[line].push(values[line] ?? null);
-    nodes.set(node, { ...known, report, now: values });
+    const { report: last, seen = [] } = before.get(node) ?? {};
+    const now = report && last ? between(last, report) : {};
+    if (now.seconds) seen.push(now);
+    while (seen[0]?.seconds < now.seconds - KEPT_SECONDS) seen.shift();
+    nodes.set(node, { report, now, seen });
   }
-  for (const [node, { lines }] of nodes) {
-    if (!answers.some((answer) => answer.node === node)) nodes.delete(node);
-    else if (times.length > KEPT) LINES.forEach((line) => lines[line].shift());
-  }
-  if (times.length > KEPT) times.shift();
 }
 
 /** Returns nothing if the node has restarted between the two reports. */
-export function between(before, after) {
+function between(before, after) {
   const seconds = (after.atMillis - before.atMillis) / 1000;
   const all = after.allRequests - before.allRequests;
   if (seconds <= 0 || all < 0) return {};
@@ -41,14 +30,15 @@ export function between(before, after) {
     count: count - (before.requests[index]?.count ?? 0),
   }));
   return {
-    rate: all / seconds,
-    p50: percentile(counts, all, 0.5),
-    p99: percentile(counts, all, 0.99),
-    p999: percentile(counts, all, 0.999),
+    seconds: after.atMillis / 1000,
+    requestsPerSecond: all / seconds,
+    p50Millis: percentile(counts, all, 0.5),
+    p99Millis: percentile(counts, all, 0.99),
+    p999Millis: percentile(counts, all, 0.999),
     hints: after.hints,
-    background: Math.max(0, after.backgroundBytes - before.backgroundBytes) / seconds,
-    repaired: Math.max(0, after.repairedKeys - before.repairedKeys) / seconds,
-    left: after.repairsLeft + after.partitionsLacking,
+    backgroundBytesPerSecond: Math.max(0, after.backgroundBytes - before.backgroundBytes) / seconds,
+    repairedKeysPerSecond: Math.max(0, after.repairedKeys - before.repairedKeys) / seconds,
+    repairsLeft: after.repairsLeft + after.partitionsLacking,
   };
 }
 

@@ -1,6 +1,7 @@
 // Waits for the node if it goes down, and fails over to another one.
 
 import { answers, get, NodeGone, ROOT } from './api.js';
+import { may } from './identity.js';
 import { html, nothing } from './lib.js';
 import { note } from './notes.js';
 
@@ -20,19 +21,18 @@ let timer;
 /**
  * Learns now and again where the other members are.
  *
- * @param told is told which cluster and node this is
  * @param whenBack see `lost`
  */
-export async function follow(told, whenBack) {
+export async function follow(whenBack) {
   clearTimeout(timer);
-  timer = setTimeout(follow, ASK_EVERY_MILLIS, told, whenBack);
+  if (!may('metrics')) return;
+  timer = setTimeout(follow, ASK_EVERY_MILLIS, whenBack);
   if (document.hidden || isLost) return;
   try {
-    const { cluster, members, seenBy: self } = await get('v1/cluster/members');
+    const { members, seenBy: self } = await get('v1/cluster/members');
     seenBy = self;
     isDirect = members.some((member) => member.id === self && member.http === location.host) && ROOT.pathname === '/';
     others = members.filter((member) => member.id !== self && member.liveness === 'up' && member.http);
-    told({ cluster, node: self });
   } catch (error) {
     // Of other failures the view says more.
     if (error instanceof NodeGone) lost(whenBack);

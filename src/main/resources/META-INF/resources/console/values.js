@@ -20,7 +20,7 @@ import { operate } from './api.js';
  */
 export async function read(bucket, key, properties) {
   const answer = await operate({ op: 'get', resolve: 'siblings', bucket, ...key });
-  const versions = answer.status === 300 ? answer.siblings.map(sibling) : answer.status === 200 ? [single(answer)] : [];
+  const versions = versionsOf(answer);
   versions.sort((one, other) => Date.parse(one.time) - Date.parse(other.time));
   const unchanged = versions.length ? { ifMatch: answer.etag } : { ifNoneMatch: '*' };
   // A context protects no concurrent write where the last one wins, nor a strong value that has been created since.
@@ -29,6 +29,10 @@ export async function read(bucket, key, properties) {
   const context = policy === 'strong' && !versions.length ? {} : { context: answer.context };
   return { versions, unchanged, guard: { ...context, ...(needsCondition ? unchanged : {}) } };
 }
+
+/** @param answer to a get in a batch */
+export const versionsOf = (answer) =>
+  answer.status === 300 ? answer.siblings.map(sibling) : answer.status === 200 ? [single(answer)] : [];
 
 const sibling = ({ value, ...version }) => ({ ...version, base64: value, size: atob(value).length });
 

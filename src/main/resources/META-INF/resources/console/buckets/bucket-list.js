@@ -2,31 +2,31 @@
 
 import { get } from '../api.js';
 import { bytes, number } from '../format.js';
+import { may, scopesOf } from '../identity.js';
 import { isOfTable } from '../keys.js';
 import { html, nothing } from '../lib.js';
 import { filter, input, search } from '../parts/fields.js';
 import { address, empty } from '../parts/frame.js';
 import { pages } from '../parts/pages.js';
 import { call } from '../tables/dynamodb.js';
-import { badgesOf, kindBadge, propertiesOf, tableNameOf } from './properties.js';
+import { ownAccess, readOwn } from './own-buckets.js';
+import { badgesOf, propertiesOf, tableNameOf } from './properties.js';
 
 const PAGE = 50;
-/** The characters of bucket names, in the order of listings. */
-const LETTERS = '-.0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz';
 const LONGEST_NAME = 64;
 /** The name of a table's bucket has this many characters of the table's name. */
 const TABLE_CHARACTERS = 28;
-const MAY_NOT_LIST = "Your access key can't list all buckets. Open one by its name.";
 
 export async function showBuckets(page) {
   const prefix = page.query.get('prefix') ?? '';
   const after = page.query.get('after');
-  const found = await readBuckets(prefix, after).catch((error) => {
-    if (error.status !== 403) throw error;
-    return readOwnTables(prefix, after);
-  });
+  const found = await (may('read')
+    ? readBuckets(prefix, after)
+    : readOwnPage(prefix, Number(page.query.get('page')) || 1));
   page.show(view(page, found));
 }
+
+const byName = (one, other) => (one.name < other.name ? -1 : 1);
 
 async function readBuckets(prefix, after) {
   // Tables are listed under the names of their buckets, so a search for them is a second range.
@@ -36,24 +36,15 @@ async function readBuckets(prefix, after) {
   const names = [...all.keys()].sort();
   const rows = await Promise.all(names.slice(0, PAGE).map((name) => describe(all.get(name))));
   return {
-    rows: rows.filter((row) => row?.name.startsWith(prefix)).sort((one, other) => (one.name < other.name ? -1 : 1)),
-    next: names.length > PAGE && names[PAGE - 1],
+    rows: rows.filter((row) => row?.name.startsWith(prefix)).sort(byName),
+    next: names.length > PAGE && { after: names[PAGE - 1] },
   };
 }
 
 /** A response has many more buckets than a page shows, so one is enough to tell whether another page follows. */
 async function readRange(prefix, after) {
-  const start = after && after > before(prefix) ? after : before(prefix);
-  const { buckets } = await get(`v1/buckets${start ? `?after=${encodeURIComponent(start)}` : ''}`);
-  return buckets.filter(({ bucket }) => bucket.startsWith(prefix));
-}
-
-/** A name after which the first one with this prefix follows. */
-function before(prefix) {
-  const last = LETTERS.indexOf(prefix.at(-1));
-  return last <= 0
-    ? prefix.slice(0, -1)
-    : (prefix.slice(0, -1) + LETTERS[last - 1]).padEnd(LONGEST_NAME, LETTERS.at(-1));
+  const query = new URLSearchParams(Object.entries({ prefix, after }).filter(([, value]) => value));
+  return (await get(`v1/buckets?${query}`)).buckets;
 }
 
 /** Opens the table of this name if there is one, and otherwise the bucket. */
@@ -75,31 +66,27 @@ async function describe(size) {
   return { name: table ?? bucket, link: address({ table, bucket }), badges: properties && badgesOf(properties), size };
 }
 
-/** DynamoDB's API lists the tables that a key may use. The REST API has no such list of buckets. */
-async function readOwnTables(prefix, after) {
-  const { TableNames = [], LastEvaluatedTableName } = await call('ListTables', {
-    ExclusiveStartTableName: after ?? undefined,
-  }).catch((error) => {
-    if (error.type !== 'UnknownOperationException') throw error;
-    return {};
-  });
+async function readOwnPage(prefix, at) {
+  const all = (await readOwn()).filter(({ name }) => name.startsWith(prefix)).sort(byName);
+  const withBadges = async (row) => (row.bucket ? { ...row, badges: [(await describe(row))?.badges, row.limit] } : row);
   return {
-    rows: TableNames.filter((name) => name.startsWith(prefix)).map((name) => ({
-      name,
-      link: address({ table: name }),
-      badges: kindBadge('table'),
-    })),
-    next: LastEvaluatedTableName,
+    rows: await Promise.all(all.slice((at - 1) * PAGE, at * PAGE).map(withBadges)),
+    next: all.length > at * PAGE && { page: at + 1 },
     isLimited: true,
   };
 }
 
 function view(page, { rows, next, isLimited }) {
   const name = { pattern: `[A-Za-z0-9._\\-]{1,${LONGEST_NAME}}` };
-  const none = page.query.has('prefix') ? 'No matching buckets.' : 'No buckets yet. Create one, or just write a key.';
+  const noneAtAll = isLimited
+    ? 'There are no buckets that your access key can list.'
+    : 'No buckets yet. Create one, or just write a key.';
+  const none = page.query.has('prefix') ? 'No matching buckets.' : noneAtAll;
   return html`<div class="heading spread">
       <h1>Data</h1>
-      <a class="button" id="new-bucket" href=${address({ tab: 'new' })}>New bucket</a>
+      <a class="button" id="new-bucket" ?hidden=${!scopesOf('admin').length} href=${address({ tab: 'new' })}
+        >New bucket</a
+      >
     </div>
     <div class="row spread">
       ${search(page, 'find-bucket', filter(page, 'Name prefix', 'prefix', name))}
@@ -119,9 +106,9 @@ function view(page, { rows, next, isLimited }) {
           ${rows.map(row)}
         </tbody>
       </table>
-      ${isLimited ? empty(MAY_NOT_LIST) : rows.length ? nothing : empty(none)}
+      ${rows.length ? nothing : empty(none)}
     </section>
-    ${pages(page, next && { after: next })}`;
+    ${pages(page, next)} ${isLimited ? ownAccess() : nothing}`;
 }
 
 const row = ({ name, link, badges, size }) =>

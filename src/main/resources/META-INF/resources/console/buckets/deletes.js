@@ -2,7 +2,7 @@
 
 import { get, request } from '../api.js';
 import { agrees } from '../dialog.js';
-import { count } from '../format.js';
+import { count, printable } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { nameOf } from '../keys.js';
 
@@ -12,18 +12,20 @@ const SHOWN = 3;
 const isOfRecords = ({ key, keyBase64 }) => key !== undefined || keyBase64 !== undefined;
 
 /** A bound is percent-encoded as in a query. */
-const bound = (word, encoded) => (encoded ? ` ${word} ${new URLSearchParams(`b=${encoded}`).get('b')}` : '');
+const bound = (word, encoded) => (encoded ? ` ${word} ${printable(new URLSearchParams(`b=${encoded}`).get('b'))}` : '');
 
 function rangeOf(status) {
   if (isOfRecords(status))
     return `records of ${nameOf(status)}${bound('from', status.from)}${bound('before', status.to)}`;
   if (status.prefixBase64) return `${status.prefixBase64} (Base64)…`;
-  return status.prefix ? `${status.prefix}…` : 'all keys';
+  return status.prefix ? `${printable(status.prefix)}…` : 'all keys';
 }
 
 export function deletes(page, bucket, prefix) {
   const path = encodeURIComponent(bucket);
-  const what = prefix ? html`all keys with the prefix <strong>${prefix}</strong>` : html`<strong>all keys</strong>`;
+  const what = prefix
+    ? html`all keys with the prefix <strong>${printable(prefix)}</strong>`
+    : html`<strong>all keys</strong>`;
   let known = [];
 
   const begin = page.run(async () => {

@@ -1,14 +1,16 @@
 // The keys of a bucket, and the forms to open, upload and delete them.
 
 import { agrees } from '../dialog.js';
+import { printable } from '../format.js';
 import { isOfTable, isRecord, linkTo, partsOf, pathOf, withoutSort } from '../keys.js';
 import { html, nothing } from '../lib.js';
 import { filter, input, search, valuesOf } from '../parts/fields.js';
-import { address } from '../parts/frame.js';
+import { address, asResult } from '../parts/frame.js';
 import { fromFile, read, write } from '../values.js';
 import { deletes } from './deletes.js';
-import { listing, readPage, row } from './listing.js';
+import { listing, row } from './listing.js';
 import { tableNameOf } from './properties.js';
+import { readKeys } from './sorted-keys.js';
 
 /** The page of a key shows the rest. */
 const RECORDS_OF_A_KEY = 3;
@@ -16,7 +18,7 @@ const RECORDS_OF_A_KEY = 3;
 export async function showKeys(page, properties) {
   const { bucket } = properties;
   const prefix = page.query.get('prefix') ?? '';
-  const found = await readPage(page, bucket, ['prefix'], { rowsOf: grouped });
+  const found = await readKeys(page, bucket, grouped).catch(asResult);
   const running = deletes(page, bucket, prefix);
   const line = (key) => (key.isMore ? more(bucket, key) : row(page, bucket, key, partsOf(key).at(-1)));
   const draw = () =>
@@ -24,6 +26,7 @@ export async function showKeys(page, properties) {
       html`<div class="main-and-side">
         <section class="panel nested">
           ${search(page, 'find-keys', filter(page, 'Key prefix', 'prefix'))}
+          <p class="quiet" id="key-order">${found.summary}</p>
           ${listing(page, found, prefix ? 'No matching keys.' : 'This bucket is empty.', line)}
         </section>
         <div class="stack">
@@ -85,14 +88,14 @@ function upload(page, properties) {
     const { file, 'upload-key': name } = valuesOf(event.target);
     const key = { key: name || file.name };
     const found = await read(bucket, key, properties);
-    const question = html`The key <strong>${key.key}</strong> already has a value. Replace it?`;
+    const question = html`The key <strong>${printable(key.key)}</strong> already has a value. Replace it?`;
     if (found.versions.length && !(await agrees(question, 'Replace'))) return undefined;
     await write(bucket, key, found, {
       contentType: file.type || 'application/octet-stream',
       base64: await fromFile(file),
     });
     page.reload();
-    return html`Uploaded the file as <a href=${linkTo(bucket, key)}>${key.key}</a>.`;
+    return html`Uploaded the file as <a href=${linkTo(bucket, key)}>${printable(key.key)}</a>.`;
   });
   return html`<form class="panel" id="upload" @submit=${send}>
     <h2>Upload a file</h2>

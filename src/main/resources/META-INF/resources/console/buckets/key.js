@@ -2,6 +2,7 @@
 
 import { get } from '../api.js';
 import { coloursOf } from '../colours.js';
+import { may } from '../identity.js';
 import { isRecord, linkTo, partsOf, pathOf, withoutSort } from '../keys.js';
 import { html, nothing } from '../lib.js';
 import { address, heading } from '../parts/frame.js';
@@ -20,7 +21,7 @@ export async function showKey(page, bucket, key) {
   const [found, place, members, listed] = await Promise.all([
     read(bucket, key, properties),
     path && get(`v1/explain/${path}`),
-    get('v1/cluster/members').catch(unlessForbidden),
+    may('metrics') ? get('v1/cluster/members') : undefined,
     path && properties.records && !isRecord(key) && readRecords(page, bucket, key),
   ]);
   const isDocument = path && properties.conflictPolicy === 'merge' && !properties.table && found.versions.length === 1;
@@ -43,9 +44,4 @@ export async function showKey(page, bucket, key) {
         </div>
       </div>`,
   );
-}
-
-/** An access key may read values without the permission to see the cluster. */
-function unlessForbidden(error) {
-  if (error.status !== 403) throw error;
 }

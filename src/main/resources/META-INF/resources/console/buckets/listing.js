@@ -9,10 +9,10 @@ import { pages } from '../parts/pages.js';
 import { preview, sizeCell, sizeOf } from '../parts/preview.js';
 import { read, remove } from '../values.js';
 
-const PAGE = 50;
+export const PAGE = 50;
 /** A response may be short, or even empty, if most of its keys are deleted. */
 const MAX_READS = 10;
-const MAX_BYTES = 2 << 20;
+export const MAX_BYTES = 2 << 20;
 
 /**
  * @param parameters of the listing; empty ones are left out
@@ -56,14 +56,14 @@ export function readPage(page, bucket, names, { key, rowsOf } = {}) {
  * @param none the text for an empty listing
  * @param line draws a key
  */
-export const listing = (page, { keys = [], next, refusal }, none, line) =>
+export const listing = (page, { keys = [], next, following, previous, refusal }, none, line) =>
   html`<table class="listing" id="keys">
       <tbody>
         ${keys.map(line)}
       </tbody>
     </table>
     ${refusal ?? (keys.length ? nothing : empty(next ? 'Nothing found so far. The next page may have more.' : none))}
-    ${pages(page, next && { cursor: next.split('?')[1] })}`;
+    ${pages(page, next ? { cursor: next.split('?')[1] } : following, previous)}`;
 
 export function row(page, bucket, listed, label = nameOf(listed)) {
   const { key, keyBase64, sort, sortBase64, siblings } = listed;

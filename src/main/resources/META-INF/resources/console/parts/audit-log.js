@@ -1,6 +1,6 @@
 // What people have changed at this node, and which requests it has refused.
 
-import { time } from '../format.js';
+import { printable, time } from '../format.js';
 import { html, nothing } from '../lib.js';
 
 /** @param audit the answer of `v1/audit` */
@@ -25,10 +25,11 @@ export const auditLog = ({ node, entries }) =>
                 (entry) =>
                   html`<tr>
                     <td class="nowrap">${time(entry.time)}</td>
-                    <td>${entry.who ?? '–'}</td>
+                    <td>${printable(entry.who ?? '–')}</td>
                     <td>
-                      ${entry.what} ${entry.why ? html`<small class="bad">${entry.why}</small>` : nothing}
-                      ${entry.detail ? html`<small>${JSON.stringify(entry.detail)}</small>` : nothing}
+                      ${printable(entry.what)}
+                      ${entry.why ? html`<small class="bad">${printable(entry.why)}</small>` : nothing}
+                      ${entry.detail ? html`<small>${printable(JSON.stringify(entry.detail))}</small>` : nothing}
                     </td>
                     <td class="less nowrap">${entry.from}</td>
                     <td class="number">${entry.status || 'none'}</td>

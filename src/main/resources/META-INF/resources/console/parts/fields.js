@@ -44,7 +44,7 @@ export const valuesOf = (form) => Object.fromEntries(new FormData(form));
 export function search(page, id, controls, action = 'Search') {
   const submit = (event) => {
     event.preventDefault();
-    page.go({ ...valuesOf(event.target), cursor: '', after: '' });
+    page.go({ ...valuesOf(event.target), cursor: '', page: '', after: '' });
   };
   return html`<form class="row search" id=${id} @submit=${submit}>${controls}<button>${action}</button></form>`;
 }

@@ -1,6 +1,7 @@
 // What the pages of the data browser share: the breadcrumb, badges, tabs and notices.
 
 import { Refusal } from '../api.js';
+import { printable } from '../format.js';
 import { html, nothing } from '../lib.js';
 
 /** @param query the parts of the address; undefined ones are left out */
@@ -16,7 +17,7 @@ export const heading = (steps, badges = nothing) =>
     <h1>
       ${[['Data', '#/data'], ...steps].map(([name, link], index) =>
         index === steps.length
-          ? html`<span class="exact">${name}</span>`
+          ? html`<span class="exact">${printable(name)}</span>`
           : html`<a class="exact" href=${link}>${name}</a> <span class="quiet">/</span> `,
       )}
     </h1>

@@ -6,10 +6,12 @@ import { html, nothing, svg } from '../lib.js';
 /** With more nodes, the cells have no room for text. */
 const MANY = 12;
 const FAST_MILLIS = 10;
+/** Longer than between any two continents. The doctor marks only links that are slower than the others. */
+const SLOW_MILLIS = 400;
 const KINDS = {
   fast: `under ${FAST_MILLIS} ms`,
   far: `${FAST_MILLIS} ms or more`,
-  troubled: 'slow or unsteady',
+  troubled: `unsteady, unusually slow, or over ${SLOW_MILLIS} ms`,
   broken: 'no connection',
   unknown: 'no report',
 };
@@ -37,7 +39,7 @@ function cellOf(row, to) {
   if (row?.unreachable.includes(to)) return { kind: 'broken', text: 'no link' };
   const millis = row?.roundTripMillis[to];
   if (typeof millis !== 'number') return { kind: 'unknown', text: '?' };
-  if (row.troubled.includes(to)) return { kind: 'troubled', text: `${milliseconds(millis)} !` };
+  if (row.troubled.includes(to) || millis > SLOW_MILLIS) return { kind: 'troubled', text: `${milliseconds(millis)} !` };
   return { kind: millis < FAST_MILLIS ? 'fast' : 'far', text: milliseconds(millis) };
 }
 

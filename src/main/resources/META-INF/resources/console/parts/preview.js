@@ -1,6 +1,6 @@
 // Shows values, in full or as one line. JSON gets colours, and its tokens stay as they were written.
 
-import { bytes } from '../format.js';
+import { bytes, inOrder } from '../format.js';
 import { html } from '../lib.js';
 import { badge } from './frame.js';
 
@@ -26,8 +26,8 @@ export function hex(base64, most) {
 }
 
 export function oneLine(text, isJson = looksLikeJson(text)) {
-  const beginning = text.slice(0, PREVIEW_CHARACTERS);
-  return html`<code>${isJson ? coloured(beginning) : beginning}${beginning === text ? '' : '…'}</code>`;
+  const beginning = inOrder(text.slice(0, PREVIEW_CHARACTERS));
+  return html`<code>${isJson ? coloured(beginning) : beginning}${text.length > PREVIEW_CHARACTERS ? '…' : ''}</code>`;
 }
 
 /** @param siblings of a key in a listing or a stream. The preview is of the latest one */
@@ -44,4 +44,4 @@ export function preview(siblings = []) {
 export const sizeOf = (siblings = []) => siblings.reduce((sum, { value }) => sum + atob(value).length, 0);
 
 export const sizeCell = (siblings) =>
-  html`<td class="number quiet less">${siblings ? bytes(sizeOf(siblings)) : ''}</td>`;
+  html`<td class="number quiet less">${siblings?.length ? bytes(sizeOf(siblings)) : ''}</td>`;

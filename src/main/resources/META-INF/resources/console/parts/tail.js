@@ -1,6 +1,6 @@
 // A live tail: the latest events of a stream of changes, newest first.
 
-import { time } from '../format.js';
+import { printable, time } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { badge, empty } from './frame.js';
 
@@ -71,7 +71,7 @@ const view = (events, state, hasSkipped, toggle) =>
 const row = (event) =>
   html`<tr>
     <td class="when quiet">${time(event.time)} ${badge(event.kind, event.kind === 'write' ? '' : 'alert')}</td>
-    <td class="key"><a class="exact" href=${event.link}>${event.name}</a></td>
+    <td class="key"><a class="exact" href=${event.link}>${printable(event.name)}</a></td>
     <td class="preview">${event.value}${event.old ? html`<small>was ${event.old}</small>` : nothing}</td>
   </tr>`;
 

@@ -2,6 +2,7 @@
 
 import { agrees } from '../dialog.js';
 import { withLineEndsOf } from '../diff.js';
+import { printable } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { address, empty, heading } from '../parts/frame.js';
 import { EXAMPLES, fromText, nameOfItem, toText, typeOf, TYPES } from './attributes.js';
@@ -30,7 +31,8 @@ export async function showItem(page, table) {
     return 'Saved the item.';
   });
   const remove = page.run(async () => {
-    if (!(await agrees(html`Delete the item <strong>${nameOfItem(Key)}</strong>?`, 'Delete'))) return undefined;
+    if (!(await agrees(html`Delete the item <strong>${printable(nameOfItem(Key))}</strong>?`, 'Delete')))
+      return undefined;
     await call('DeleteItem', { TableName, Key });
     page.visit(table.query);
     return 'Deleted the item.';

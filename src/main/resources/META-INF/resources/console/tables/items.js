@@ -1,5 +1,6 @@
 // Scans or queries a table, and shows a page of its items with a column for each attribute.
 
+import { printable } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { filter, order, search, select } from '../parts/fields.js';
 import { asResult, empty } from '../parts/frame.js';
@@ -28,7 +29,11 @@ export async function showItems(page, table) {
 }
 
 /** Returns the first attribute of the partition key and of the sort key, and the further ones of the partition key. */
-const partsOf = ([first, ...rest]) => [first, rest.find(({ role }) => role === 'RANGE'), rest.filter(({ role }) => role === 'HASH')];
+const partsOf = ([first, ...rest]) => [
+  first,
+  rest.find(({ role }) => role === 'RANGE'),
+  rest.filter(({ role }) => role === 'HASH'),
+];
 
 function read(page, table, index, [partitionKey, sortKey, further]) {
   const { equals, is = '=', sort, and = '', reverse, cursor } = Object.fromEntries(page.query);
@@ -76,14 +81,16 @@ function results(page, table, { Items, LastEvaluatedKey }) {
   const columns = names.slice(0, MAX_COLUMNS);
   const cell = (item, name) => {
     if (keys.includes(name))
-      return html`<td><a class="exact" href=${table.linkTo(keyOfItem(table, item))}>${toText(item[name])}</a></td>`;
+      return html`<td>
+        <a class="exact" href=${table.linkTo(keyOfItem(table, item))}>${printable(toText(item[name]))}</a>
+      </td>`;
     return html`<td class="preview">${Object.hasOwn(item, name) ? oneLine(plain(item[name]), true) : nothing}</td>`;
   };
   const isQuery = page.query.has('equals');
   return html`<div class="row spread centred">
       <span class="quiet" id="operation">
         ${isQuery ? 'Query' : 'Scan'}
-        results${names.length > MAX_COLUMNS ? '. Open an item to see all its attributes.' : ''}
+        results${isQuery ? '' : ', not sorted'}${names.length > MAX_COLUMNS ? '. Open an item to see all its attributes.' : ''}
       </span>
       <a class="button second" id="new-item" href=${table.linkTo({})}>New item</a>
     </div>
@@ -91,7 +98,7 @@ function results(page, table, { Items, LastEvaluatedKey }) {
       <table class="grid" id="items">
         <thead>
           <tr>
-            ${columns.map((name) => html`<th>${name}</th>`)}
+            ${columns.map((name) => html`<th>${printable(name)}</th>`)}
           </tr>
         </thead>
         <tbody>

@@ -6,6 +6,7 @@ import { time } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { adding, RIGHTS } from '../parts/new-key.js';
 import { auditLog } from '../parts/audit-log.js';
+import { expiry } from '../parts/tiles.js';
 
 export async function show(page) {
   const [{ keys }, audit] = await Promise.all([get('v1/keys'), get('v1/audit')]);
@@ -72,7 +73,7 @@ const table = (page, keys, after) =>
             </td>
             <td>${key.rights.join(', ')}</td>
             <td>${key.buckets.map((bucket) => (bucket === '*' ? 'all' : bucket)).join(', ')}</td>
-            <td class="less">${key.ends ? time(key.ends) : 'never'}</td>
+            <td class="less">${validity(key)}</td>
             <td class="number">
               ${
                 key.certificate
@@ -97,6 +98,13 @@ const table = (page, keys, after) =>
       )}
     </tbody>
   </table>`;
+
+function validity({ ends, secrets }) {
+  const { value, style } = ends ? expiry(ends) : { value: 'never' };
+  const former = secrets.filter((secret) => Date.parse(secret.ends) > Date.now());
+  return html`<span class=${style ?? ''}>${value}</span> ${ends ? html`<small>${time(ends)}</small>` : nothing}
+    ${former.map((secret) => html`<small>previous secret: ${expiry(secret.ends).value}</small>`)}`;
+}
 
 async function rotate(name, after) {
   if (

@@ -1,16 +1,21 @@
-// The ring, its members, and what is wrong now.
+// What is wrong now, the last hour, and the ring with its members.
 
 import { get } from '../api.js';
 import { adviceFor, verdictOf } from '../advice.js';
 import { coloursOf, swatch } from '../colours.js';
 import { bytes, count, milliseconds, number } from '../format.js';
+import { LastHour } from '../history/last-hour.js';
+import { may } from '../identity.js';
 import { html, nothing } from '../lib.js';
 import { ask, nodes } from '../loads.js';
 import { addressAt } from '../other-nodes.js';
 import { links } from '../parts/links.js';
+import { tiles } from '../parts/tiles.js';
 import { ring } from '../ring.js';
 
 const REFRESH_MILLIS = 2000;
+const UPKEEP_MILLIS = 15_000;
+const CHARTS = ['requestsPerSecond', 'errorsPerSecond', 'p99Millis', 'diskUsedPercent'];
 /** With more members, each gets one line. */
 const MANY = 12;
 
@@ -20,18 +25,22 @@ export function show(page) {
   let status;
   let diagnosis;
   let pointed;
+  let upkeep;
+  let keys;
+  const point = (id) => {
+    pointed = id;
+    draw();
+  };
   const draw = () =>
-    page.show(
-      view(status, diagnosis, owners, pointed ?? page.query.get('node'), (id) => {
-        pointed = id;
-        draw();
-      }),
-    );
+    status &&
+    page.show(view({ status, diagnosis, owners, hour, upkeep, keys }, pointed ?? page.query.get('node'), point));
+  const hour = new LastHour(page, CHARTS, draw);
+  page.every(UPKEEP_MILLIS, async () => {
+    [upkeep, { keys }] = await Promise.all([get('v1/cluster/upkeep'), may('admin') ? get('v1/keys') : {}]);
+    draw();
+  });
   page.every(REFRESH_MILLIS, async () => {
-    const [now, first] = await Promise.all([
-      get('v1/cluster/status'),
-      status ? undefined : get('v1/cluster/ring'),
-    ]).catch(leaveIfForbidden);
+    const [now, first] = await Promise.all([get('v1/cluster/status'), status ? undefined : get('v1/cluster/ring')]);
     if (now.ring.version !== version) ({ owners, version } = first ?? (await get('v1/cluster/ring')));
     status = now;
     draw();
@@ -41,18 +50,12 @@ export function show(page) {
   });
 }
 
-/** This is the start page, but many access keys may use only data. */
-function leaveIfForbidden(error) {
-  if (error.status === 403 && !location.hash) location.replace('#/data');
-  throw error;
-}
-
-function view(status, diagnosis, owners, chosen, point) {
+function view({ status, diagnosis, owners, hour, upkeep, keys }, chosen, point) {
   const colours = coloursOf(status.members);
   const { partitions, version } = status.ring;
   const replicas = Math.min(status.ring.replicas, status.ring.members.length);
   return html`<h1 class="sr">Cluster</h1>
-    ${health(status, diagnosis?.findings)} ${sites(status)}
+    ${health(status, diagnosis?.findings)} ${tiles(hour.timeline, upkeep, keys)} ${hour.element} ${sites(status)}
     <div class="cluster">
       <figure class="panel">
         ${ring(owners, colours, {
@@ -85,7 +88,7 @@ function view(status, diagnosis, owners, chosen, point) {
             </tr>
           </thead>
           <tbody>
-            ${status.members.map((member) => row(member, status.seenBy, colours, chosen, point))}
+            ${status.members.map((member) => row(member, status.seenBy, hour.timeline, colours, chosen, point))}
           </tbody>
         </table>
       </section>
@@ -139,10 +142,13 @@ function health(status, findings) {
   </section>`;
 }
 
-function row(member, seenBy, colours, chosen, point) {
+function row(member, seenBy, timeline, colours, chosen, point) {
   const { id } = member;
   const load = nodes.get(id);
   const { report, now = {} } = load ?? {};
+  const [rate, p99] = ['requestsPerSecond', 'p99Millis'].map(
+    (measure) => timeline?.valueOf(id, measure) ?? now[measure],
+  );
   const weight = member.weight === 100 ? '' : `weight ${member.weight}`;
   const about = [id === seenBy ? 'this node' : '', member.zone, weight, member.http];
   return html`<tr
@@ -168,8 +174,8 @@ function row(member, seenBy, colours, chosen, point) {
     <td class="number less">
       ${report?.diskBytes ? html`${bytes(report.freeBytes)}<small>of ${bytes(report.diskBytes)}</small>` : '–'}
     </td>
-    <td class="number">${now.rate === undefined ? '–' : html`${number(now.rate)}/s`}</td>
-    <td class="number less">${now.p99 ? milliseconds(now.p99) : '–'}</td>
+    <td class="number">${rate === undefined ? '–' : html`${number(rate)}/s`}</td>
+    <td class="number less">${p99 ? milliseconds(p99) : '–'}</td>
     <td class="less nowrap">${member.program}</td>
   </tr>`;
 }

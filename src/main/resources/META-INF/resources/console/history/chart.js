@@ -1,0 +1,98 @@
+// A chart with a line for each node, on which the cluster's events are marked.
+
+import { MEASURES } from './measures.js';
+
+/** The room above the lines, for the marks. */
+const TOP = 26;
+const COLOURS = { critical: '#d9483b', warning: '#e3a72f', restart: '#8a93a3', ring: '#9a6ad0' };
+const GREY = '#7c8594';
+
+/**
+ * @param state has the `timeline`, the nodes' `colours`, and the `event` under the pointer
+ * @param pointAt is told the index of the time under the pointer; null when it has left
+ */
+export function chartIn(Plot, place, measure, state, pointAt) {
+  const { format, least = 4, steps } = MEASURES[measure];
+  const { ids } = state.timeline;
+  const size = () => ({ width: place.clientWidth || 300, height: place.clientHeight || 150 });
+  const data = () => [state.timeline.times, ...ids.map((id) => state.timeline.lineOf(id, measure))];
+  const axis = {
+    stroke: GREY,
+    font: '11px system-ui',
+    grid: { stroke: '#80808024', width: 1 },
+    ticks: { show: false },
+  };
+  const line = (id) => {
+    const stroke = state.colours.get(id);
+    return { stroke, width: 1.5, points: { show: false, filter: lonePoints, size: 4, fill: stroke } };
+  };
+  const options = {
+    ...size(),
+    legend: { show: false },
+    focus: { alpha: 0.12 },
+    padding: [TOP, 18, 0, 0],
+    cursor: { sync: { key: 'history' }, y: false, points: { size: 6 }, drag: { x: false, y: false } },
+    scales: {
+      x: { range: () => [state.timeline.from, state.timeline.now] },
+      y: { range: (_, low, high) => [0, high > least ? high * 1.05 : least] },
+    },
+    axes: [
+      { ...axis, size: 24, space: 60, incrs: [60, 120, 300, 600, 900, 1800, 3600], values: (_, all) => all.map(clock) },
+      { ...axis, size: 56, space: 24, ...(steps && { incrs: steps }), values: (_, all) => all.map(format) },
+    ],
+    series: [{}, ...ids.map(line)],
+    hooks: { setCursor: [({ cursor }) => pointAt(cursor.idx ?? null)], drawAxes: [(plot) => mark(plot, state)] },
+  };
+  const plot = new Plot(options, data(), place);
+  const sizes = new ResizeObserver(() => plot.setSize(size()));
+  sizes.observe(place);
+  return {
+    update: () => plot.setData(data()),
+    /** Lets the lines of the other nodes fade. */
+    focus: (id) => plot.setSeries(id === undefined ? null : ids.indexOf(id) + 1, { focus: true }),
+    drop() {
+      sizes.disconnect();
+      plot.destroy();
+    },
+  };
+}
+
+const clock = (seconds) => new Date(seconds * 1000).toLocaleTimeString('en-GB').slice(0, 5);
+
+/** A sample between two gaps has no line. */
+const lonePoints = ({ data }, series) =>
+  data[series].flatMap((value, at, all) => (value !== null && (all[at - 1] ?? all[at + 1] ?? null) === null ? at : []));
+
+/** Draws a bar above the lines for each finding, and a labelled line for each restart and ring change. */
+function mark(plot, { timeline, event: pointed }) {
+  const { ctx, bbox } = plot;
+  const px = devicePixelRatio;
+  const xOf = (seconds) => plot.valToPos(Math.min(timeline.now, Math.max(timeline.from, seconds)), 'x', true);
+  const critical = new Path2D();
+  let labelEnd = 0;
+  ctx.save();
+  Object.assign(ctx, { font: `${10 * px}px system-ui`, textAlign: 'left', textBaseline: 'top' });
+  for (const event of timeline.events) {
+    const x = Math.round(xOf(event.fromSeconds));
+    const width = Math.max(3 * px, xOf(event.untilSeconds) - x);
+    const colour = COLOURS[event.kind] ?? COLOURS[event.level];
+    ctx.fillStyle = `${colour}55`;
+    if (event === pointed) ctx.fillRect(x - px, bbox.top, width, bbox.height);
+    ctx.fillStyle = colour;
+    if (event.level === 'critical') critical.rect(x, bbox.top, width, bbox.height);
+    if (event.level !== 'info') {
+      ctx.fillRect(x, bbox.top - (event.level === 'critical' ? 5 : 10) * px, width, 4 * px);
+      continue;
+    }
+    for (let y = 14 * px; y < bbox.top + bbox.height; y += 5 * px) ctx.fillRect(x, y, px, 3 * px);
+    const label = event.kind === 'ring' ? 'ring' : `↻ ${event.nodes[0]}`;
+    const { width: length } = ctx.measureText(label);
+    if (x - length / 2 > labelEnd) {
+      ctx.fillText(label, x - length / 2, 3 * px);
+      labelEnd = x + length / 2 + 4 * px;
+    }
+  }
+  ctx.fillStyle = `${COLOURS.critical}14`;
+  ctx.fill(critical);
+  ctx.restore();
+}

@@ -1,0 +1,119 @@
+// The charts of the last hour with their events. The nodes keep the history, so it is there when the page opens.
+
+import { get } from '../api.js';
+import { coloursOf, swatch } from '../colours.js';
+import { list, time } from '../format.js';
+import { html, loadPlot, nothing, render } from '../lib.js';
+import { nodes } from '../loads.js';
+import { chartIn } from './chart.js';
+import { eventList } from './events.js';
+import { MEASURES } from './measures.js';
+import { timelineOf } from './timeline.js';
+
+const REFRESH_MILLIS = 10_000;
+const RANGES = { 5: '5 minutes', 15: '15 minutes', 60: 'hour' };
+/** With more nodes, a legend names those with the highest values. */
+const LEGEND_NODES = 6;
+
+/** Keeps its `element` up to date until the view ends. */
+export class LastHour {
+  element = Object.assign(document.createElement('section'), { id: 'last-hour' });
+  /** Undefined until the node has answered. */
+  timeline;
+  /** The index of the time under the pointer. */
+  pointed = null;
+  #charts = [];
+  #look;
+
+  /** @param changed is called when the timeline or the pointer has changed */
+  constructor(page, measures, changed) {
+    const minutes = Object.hasOwn(RANGES, page.query.get('minutes')) ? page.query.get('minutes') : '60';
+    Object.assign(this, { page, measures, changed, minutes });
+    page.signal.addEventListener('abort', () => this.#charts.forEach((chart) => chart.drop()));
+    this.#draw();
+    page.every(REFRESH_MILLIS, () => this.#refresh());
+  }
+
+  focus(id) {
+    this.#charts.forEach((chart) => chart.focus(id));
+  }
+
+  async #refresh() {
+    const [history, { members }, Plot] = await Promise.all([
+      get('v1/cluster/history'),
+      get('v1/cluster/members'),
+      loadPlot(),
+    ]);
+    if (this.page.signal.aborted) return;
+    this.timeline = timelineOf(history, this.minutes * 60, (id) => nodes.get(id)?.seen ?? []);
+    const ofMembers = coloursOf(members);
+    this.colours = new Map(this.timeline.ids.map((id) => [id, ofMembers.get(id) ?? 'grey']));
+    const look = JSON.stringify([...this.colours]);
+    if (look === this.#look) {
+      this.#charts.forEach((chart) => chart.update());
+    } else {
+      this.#look = look;
+      this.#charts.forEach((chart) => chart.drop());
+      this.#charts = this.measures.map((measure) =>
+        chartIn(Plot, this.element.querySelector(`#chart-${measure} > div`), measure, this, this.#pointAt),
+      );
+    }
+    this.#draw();
+    this.changed();
+  }
+
+  #pointAt = (index) => {
+    if (index === this.pointed) return;
+    this.pointed = index;
+    this.#draw();
+    this.changed();
+  };
+
+  #pointEvent = (event) => {
+    this.event = event;
+    this.#charts.forEach((chart) => chart.update());
+  };
+
+  #draw() {
+    const { timeline, pointed, page } = this;
+    const range = (minutes) =>
+      html`<a href=${page.link({ minutes })} aria-current=${minutes === this.minutes ? 'true' : nothing}
+        >${minutes} min</a
+      >`;
+    const figure = (measure) =>
+      html`<figure class="panel" id="chart-${measure}">
+        <figcaption title=${MEASURES[measure].about ?? nothing}>${MEASURES[measure].title}</figcaption>
+        <div></div>
+        <p class="legend">${timeline ? this.#legend(measure) : nothing}</p>
+      </figure>`;
+    render(
+      html`<div class="row centred">
+          <h2>The last ${RANGES[this.minutes]}</h2>
+          <span class="quiet">${timeline ? this.#remark() : 'Loading …'}</span>
+          <nav class="ranges" aria-label="Period">${Object.keys(RANGES).map(range)}</nav>
+        </div>
+        <div class="main-and-side">
+          <div class="charts ${this.measures.length > 4 ? 'many' : ''}">${this.measures.map(figure)}</div>
+          ${timeline ? eventList(timeline, pointed, this.#pointEvent) : nothing}
+        </div>`,
+      this.element,
+    );
+  }
+
+  #remark() {
+    const { times, silentNodes } = this.timeline;
+    if (times[this.pointed]) return `Values at ${time(times[this.pointed] * 1000)}`;
+    return silentNodes.length ? `No report from ${list(silentNodes)}` : '';
+  }
+
+  #legend(measure) {
+    const all = this.timeline.ids.map((id) => ({ id, value: this.timeline.valueOf(id, measure, this.pointed) }));
+    if (all.length > LEGEND_NODES) all.sort((one, other) => other.value - one.value).splice(LEGEND_NODES / 2);
+    return all.map(
+      ({ id, value }) =>
+        html`<span @mouseenter=${() => this.focus(id)} @mouseleave=${() => this.focus(undefined)}>
+          ${swatch(this.colours.get(id))}${id} <b>${value === null ? '–' : MEASURES[measure].format(value)}</b>
+        </span>`,
+    );
+  }
+}

@@ -1,0 +1,52 @@
+// The measures of the history. `least` is the lowest top of a chart, so that noise does not look like an incident.
+
+import { bytes, milliseconds, number } from '../format.js';
+
+const latency = (percent) => ({
+  title: `p${percent} latency`,
+  format: milliseconds,
+  about: `${percent}% of the single-key and DynamoDB requests completed within this time.`,
+});
+const BYTES = { format: bytes, least: 4096, steps: Array.from({ length: 40 }, (_, power) => 2 ** power) };
+
+export const MEASURES = {
+  requestsPerSecond: {
+    title: 'Requests per second',
+    format: number,
+    about: 'The requests for data that clients sent to each node. A batch counts once.',
+  },
+  errorsPerSecond: {
+    title: 'Errors per second',
+    format: number,
+    least: 1,
+    about: 'Requests that the cluster failed to complete, or that their clients gave up on.',
+  },
+  p50Millis: latency(50),
+  p99Millis: latency(99),
+  p999Millis: latency(99.9),
+  fsyncMillis: { title: 'Disk latency', format: milliseconds, about: "The mean duration of the commit log's fsyncs." },
+  diskUsedPercent: {
+    title: 'Disk used',
+    format: (value) => `${number(value)}%`,
+    least: 100,
+    steps: [25, 50],
+    about: 'Of the file system that holds the data directory.',
+  },
+  writtenBytesPerSecond: { ...BYTES, title: 'Disk writes per second' },
+  hints: { title: 'Hints', format: number, about: 'Writes that the node holds for replicas that missed them.' },
+  backgroundBytesPerSecond: {
+    ...BYTES,
+    title: 'Background I/O per second',
+    about: 'Bytes read and written by transfers, repairs and checkpoints.',
+  },
+  repairedKeysPerSecond: {
+    title: 'Keys repaired per second',
+    format: number,
+    about: 'Keys that differed between two replicas.',
+  },
+  repairsLeft: {
+    title: 'Pending repairs',
+    format: number,
+    about: 'Partitions that the node has yet to compare with other replicas, after data loss or a manual repair.',
+  },
+};

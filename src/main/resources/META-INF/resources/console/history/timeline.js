@@ -1,0 +1,35 @@
+// Puts the samples of all nodes on one time axis.
+
+const LEAST_SECONDS = 300;
+
+/**
+ * @param history the answer of `v1/cluster/history`
+ * @param seconds how far to look back. The axis is shorter while the cluster is young
+ * @param seenOf returns the samples that this tab has taken of a node without a history
+ */
+export function timelineOf({ nowSeconds: now, stepSeconds: step, nodes, events, silentNodes }, seconds, seenOf) {
+  const oldest = Math.min(now - LEAST_SECONDS, ...nodes.map(({ times }) => times[0]));
+  const from = Math.ceil(Math.max(oldest, now - seconds) / step) * step;
+  const times = Array.from({ length: Math.floor((now - from) / step) + 1 }, (_, index) => from + index * step);
+  const ids = [...new Set([...nodes.map(({ node }) => node), ...silentNodes])].sort();
+  const rows = new Map(ids.map((id) => [id, []]));
+  const put = (id, time, read) => time >= from && (rows.get(id)[Math.floor((time - from) / step)] = read);
+  for (const { node, times: own, values } of nodes)
+    own.forEach((time, index) => put(node, time, (measure) => values[measure]?.[index]));
+  for (const id of ids.filter((each) => !rows.get(each).length))
+    seenOf(id).forEach((sample) => put(id, sample.seconds, (measure) => sample[measure]));
+
+  /**
+   * Returns null if the node did not run, or timed nothing.
+   *
+   * @param index of the time; null for now. A node may be just about to take its last sample
+   */
+  const valueOf = (id, measure, index = null) => {
+    const row = rows.get(id) ?? [];
+    const value = (index === null ? (row[times.length - 1] ?? row[times.length - 2]) : row[index])?.(measure) ?? null;
+    return value === 0 && measure.endsWith('Millis') ? null : value;
+  };
+  const lineOf = (id, measure) => times.map((_, index) => valueOf(id, measure, index));
+  const shown = events.filter(({ untilSeconds }) => untilSeconds >= from);
+  return { from, now, step, times, ids, valueOf, lineOf, silentNodes, events: shown };
+}
