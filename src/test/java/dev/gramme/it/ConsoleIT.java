@@ -110,6 +110,8 @@ class ConsoleIT {
                 "#find-bucket",
                 "change",
                 "main form",
+                "settings",
+                "#settings",
                 "access",
                 "#rights");
         parts.forEach((view, part) -> {
@@ -146,17 +148,24 @@ class ConsoleIT {
     }
 
     @Test
-    void the_live_view_draws_the_requests_of_the_nodes() {
-        tab.open(consoleOf(node), "live");
-        tab.see("#loads", "n3");
+    void the_live_view_draws_the_requests_from_before_it_was_opened() {
+        tab.leave();
         Awaitility.await("a rate above zero").atMost(SOON).until(() -> {
-            node.put("/v1/kv/live/k", "v");
-            return tab.text("#load-n1 td:nth-child(2)").matches("[1-9].*");
+            node.get("/v1/kv/live/k");
+            return Values.json(node.get("/v1/cluster/history").body())
+                    .at("/nodes/0/values/requestsPerSecond")
+                    .toString()
+                    .matches(".*[1-9].*");
         });
-        assertThat(tab.count(".charts canvas")).isEqualTo(8);
+        tab.open(consoleOf(node), "cluster");
+        tab.see("#tile-requests", "in the last");
+        assertThat(tab.text("#tile-requests small")).matches("[1-9].*");
+        tab.click("#view-live");
+        tab.see("#loads", "n3");
+        assertThat(tab.count(".charts canvas")).isEqualTo(12);
         assertThat(
                         tab.run(
-                                "const canvas = document.querySelector('#chart-rate canvas');"
+                                "const canvas = document.querySelector('#chart-requestsPerSecond canvas');"
                                         + "return canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.some(Boolean)"))
                 .as("something is drawn")
                 .isEqualTo(true);
@@ -394,6 +403,7 @@ class ConsoleIT {
         TestNode killed = cluster.node("n3");
         signIn(killed, "cluster");
         tab.see("#here", "n3");
+        tab.see("#links", "from n1");
         killed.kill9();
         tab.see("#note-node", "n3 is not responding");
         // The tab has signed in there before.
@@ -405,5 +415,7 @@ class ConsoleIT {
         killed.start().awaitReady();
         // The next test may read with r=3 at a node that still takes this one for down.
         Members.awaitAllUp(cluster);
+        tab.reload();
+        tab.see("#events", "n3 restarted");
     }
 }

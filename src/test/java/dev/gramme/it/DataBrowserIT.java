@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -114,6 +115,39 @@ class DataBrowserIT {
                 .contains("{\"n\":" + DIGITS + "}", MARKUP, "2 siblings")
                 .hasSizeLessThan(1_000);
         assertThat(node.get("/v1/kv/mixed?prefix=blob&values=true").body()).contains("\"/wANCg==\"");
+    }
+
+    @Test
+    void keys_are_counted_and_sorted_across_pages_and_none_can_reverse_its_name() {
+        node.post(
+                "/v1/batch",
+                IntStream.range(100, 160)
+                        .mapToObj(json("{'op':'put','bucket':'sorted','key':'k%1$d','text':'v%1$d'}")::formatted)
+                        .collect(Collectors.joining(",", "[", "]")));
+        node.put("/v1/kv/sorted/z%E2%80%AEfdp.exe", "v");
+        open("bucket", "sorted");
+        tab.see("#key-order", "61 keys, sorted");
+        assertThat(keys()).hasSize(50).isSorted().endsWith("k149");
+        tab.click("#next-page");
+        tab.see("#keys tr:first-child", "v150");
+        tab.click("#keys tr:last-child a", "z\\u202efdp.exe");
+        tab.see("h1", "z\\u202efdp.exe");
+    }
+
+    @Test
+    void the_console_shows_a_stopped_schedule_an_expiring_key_and_the_settings() {
+        node.post("/v1/backups/reports?overdueAfter=1", "");
+        node.post(
+                "/v1/keys",
+                json("{'name':'brief','rights':['read'],'buckets':['b'],'ends':'%s'}")
+                        .formatted(Instant.now().plus(Duration.ofDays(3))));
+        tab.open(node.url() + "/console/", "cluster");
+        tab.see("#tile-keys .warn", "3 days left");
+        tab.see("#health", "The last complete backup is");
+        tab.click("#view-settings");
+        tab.see("#settings tr:not(.quiet)", "--partitions 4");
+        tab.click("#view-cluster");
+        tab.see("#tile-backup", "overdue");
     }
 
     @Test
@@ -337,13 +371,22 @@ class DataBrowserIT {
             putItem(table, "'id':{'S':'ann'},'seq':{'N':'1'},'page':{'S':'home'}");
         }
         node.put("/v1/kv/carts/ann-1", "tea");
-        String grant = json("{'name':'ann','rights':['read'],'buckets':['ours','carts/ann-*']}");
+        String grant = json("{'name':'ann','rights':['read'],'buckets':['ours','carts/ann-*','team-*']}");
+        node.put("/v1/kv/team-red/k", "v");
         useSecret(
                 Values.json(node.post("/v1/keys", grant).body()).path("secret").asText());
         try {
             tab.see("#buckets a", "ours");
-            assertThat(tab.texts("#buckets a")).containsExactly("ours");
-            tab.click("#buckets a");
+            assertThat(tab.texts("#buckets a")).containsExactly("carts", "ours", "team-red");
+            assertThat(tab.texts("#head nav a")).containsExactly("Data");
+            tab.see("#user", "ann");
+            tab.click("#buckets a", "carts");
+            tab.click("#keys a", "ann-1");
+            tab.see("#text", "tea");
+            tab.open(node.url() + "/console/", "cluster");
+            tab.see("#own-access", "team-*");
+            assertThat(node.get("/v1/audit").body()).as("refused requests").doesNotContain("\"why\"");
+            tab.click("#buckets a", "ours");
             tab.click("#items a", "ann");
             tab.type("[data-name=page] textarea", "mine");
             tab.click("#save");
@@ -422,7 +465,7 @@ class DataBrowserIT {
     /** Loads the console's start page with this secret. */
     private static void useSecret(String secret) {
         open();
-        tab.see("#new-bucket", "");
+        tab.see("#find-bucket", "");
         tab.run("sessionStorage.setItem('gramme-key', arguments[0]); history.replaceState(null, '', '.')", secret);
         tab.reload();
     }

@@ -77,7 +77,11 @@ class LargeConsoleIT {
     void each_view_shows_a_large_cluster_with_few_elements() {
         measure("the cluster", "/v1/cluster/status", "cluster");
         assertThat(tab.count("svg.ring path")).as("an outline for each member").isEqualTo(LargeCluster.MEMBERS);
-        measure("live lines", "/v1/cluster/load", "live");
+        assertThat(tab.count("#links path.link-troubled")).isOne();
+        tab.see("#tile-certificates .bad", "Expired");
+        tab.click("#view-live");
+        tab.see("#load-n50 td:nth-child(2)", "000");
+        measure("the last hour", "", "live");
         measure("a plan", "/v1/cluster/status", "change");
 
         measure("buckets", "", "data");
@@ -85,6 +89,7 @@ class LargeConsoleIT {
         tab.click("#find-bucket button");
         tab.see("#buckets", "bucket-09999");
         measure("keys of a bucket", "", "data", "bucket", "bucket-00001");
+        tab.see("#key-order", "Not sorted");
         tab.click("#next-page");
         tab.see("#keys", "key-0000099");
 

@@ -10,12 +10,15 @@ import java.util.Set;
 
 /** Records the doctor's warnings. Only the first member that is up examines the cluster, because that asks everybody. */
 final class FindingEvents {
-    /** A node that has just started takes the others for down. */
+    /** For this long, a node that hears no majority may just not have connected yet. */
+    private static final int STARTING_TICKS = 60;
+
     private static final int FIRST_TICK = 10;
     /** The interval after a member has come or gone. It leaves time to declare a suspect down. */
     private static final int TICKS_AFTER_CHANGE = 8;
 
     private final LastHour hour;
+    private long ticks;
     private final Doctor doctor;
     private int ticksLeft = FIRST_TICK;
     private Set<NodeId> up = Set.of();
@@ -32,7 +35,8 @@ final class FindingEvents {
             ticksLeft = Math.min(ticksLeft, TICKS_AFTER_CHANGE);
         }
         up = roster.up().keySet();
-        if (!roster.isExaminer()) {
+        boolean isStarting = ++ticks < STARTING_TICKS && !roster.hearsMajority();
+        if (isStarting || !roster.isExaminer()) {
             present = List.of();
             return;
         }
@@ -55,7 +59,8 @@ final class FindingEvents {
                         finding.rule(),
                         finding.level(),
                         finding.nodes(),
-                        finding.title() + caveat,
+                        finding.title()
+                                + (finding.nodes().contains(roster.self().name()) ? "" : caveat),
                         0,
                         0))
                 .toList();

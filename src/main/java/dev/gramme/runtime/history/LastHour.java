@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The samples of some nodes, and the cluster's events. Anything older than an hour is forgotten. Thread-safe. */
 final class LastHour {
@@ -20,6 +22,8 @@ final class LastHour {
     private static final int MAX_GAP_SECONDS = 30;
     /** Anything further in the future comes from a wrong clock. */
     private static final int MAX_AHEAD_SECONDS = 60;
+
+    private static final Pattern PERCENT = Pattern.compile("(\\d{1,3})%");
 
     private final LongSupplier clockSeconds;
     private final Map<String, SampleRing> rings = new TreeMap<>();
@@ -72,13 +76,23 @@ final class LastHour {
         return a.id().equals(b.id()) && (isInstant(a) || gapSeconds <= MAX_GAP_SECONDS);
     }
 
-    /** A restart or ring change is dated by the member that saw it first. A finding has its latest title. */
+    /**
+     * A restart or ring change is dated by the member that saw it first. A finding keeps the title with the highest
+     * percentage, which was its worst moment, or else its latest.
+     */
     private static Event join(Event a, Event b) {
         if (isInstant(a)) {
             return a.fromSeconds() <= b.fromSeconds() ? a : b;
         }
-        Event later = a.untilSeconds() > b.untilSeconds() ? a : b;
-        return later.during(Math.min(a.fromSeconds(), b.fromSeconds()), later.untilSeconds());
+        return Collections.max(
+                        List.of(a, b),
+                        Comparator.comparingInt(LastHour::percentIn).thenComparingLong(Event::untilSeconds))
+                .during(Math.min(a.fromSeconds(), b.fromSeconds()), Math.max(a.untilSeconds(), b.untilSeconds()));
+    }
+
+    private static int percentIn(Event event) {
+        Matcher found = PERCENT.matcher(event.title());
+        return found.find() ? Integer.parseInt(found.group(1)) : 0;
     }
 
     synchronized void merge(ClusterHistory other) {

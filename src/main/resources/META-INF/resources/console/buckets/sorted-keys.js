@@ -14,9 +14,9 @@ const VALUES_AT_ONCE = 10;
 /** Reads the page that the address names, with a `summary` of the keys' number and order. */
 export async function readKeys(page, bucket, rowsOf) {
   const first = keysPath(bucket, { prefix: page.query.get('prefix') });
-  const all = page.query.has('cursor') ? undefined : await readListing(first, MAX_SORTED + 1);
+  const all = page.query.has('cursor') ? undefined : await readListing(first, MAX_SORTED + 1).catch(unlessLimited);
   if (!all || all.next) {
-    const least = all?.keys.length ? `At least ${count(all.keys.length, 'key')}. ` : '';
+    const least = all?.keys.length ? `At least ${amount(all.keys)}. ` : '';
     const summary = `${least}Not sorted, because the bucket is too large. Narrow the list with a prefix.`;
     return { ...(await readPage(page, bucket, ['prefix'], { rowsOf })), summary };
   }
@@ -41,6 +41,12 @@ export async function readKeys(page, bucket, rowsOf) {
   };
 }
 
+/** An access key with a low rate limit does without order or previews, once it may send again. */
+async function unlessLimited(error) {
+  if (error.status !== 429) throw error;
+  await new Promise((done) => setTimeout(done, 1000));
+}
+
 function amount(listed) {
   const keys = new Set(listed.map((each) => JSON.stringify(withoutSort(each)))).size;
   const records = listed.filter(isRecord).length;
@@ -60,9 +66,7 @@ async function addPreviews(bucket, keys) {
   });
   for (let from = 0, size = 0; from < keys.length && size < MAX_BYTES; from += VALUES_AT_ONCE) {
     const some = keys.slice(from, from + VALUES_AT_ONCE);
-    const answers = await post('v1/batch', some.map(operation)).catch((error) => {
-      if (error.status !== 429) throw error;
-    });
+    const answers = await post('v1/batch', some.map(operation)).catch(unlessLimited);
     if (!answers) return;
     some.forEach((key, index) => {
       key.siblings = versionsOf(answers[index]).map((version) => ({ ...version, value: version.base64 }));

@@ -6,16 +6,45 @@ import { MEASURES } from './measures.js';
 const TOP = 26;
 const COLOURS = { critical: '#d9483b', warning: '#e3a72f', restart: '#8a93a3', ring: '#9a6ad0' };
 const GREY = '#7c8594';
+/** For latencies, where one timeout would flatten everything else. */
+const LOGARITHMIC = {
+  distr: 3,
+  range: (_, low, high) =>
+    high > 0 ? [10 ** Math.floor(Math.log10(low)), 10 ** Math.floor(Math.log10(high) + 1)] : [1, 100],
+};
+const DECADES = {
+  splits: (plot, axis, low, high) => [0.1, 1, 10, 100, 1e3, 1e4, 1e5].filter((tick) => low <= tick && tick <= high),
+  filter: (_, ticks) => ticks,
+};
 
 /**
- * @param state has the `timeline`, the nodes' `colours`, and the `event` under the pointer
+ * @param state has the `timeline`, the nodes' `colours`, the `zoom`, and the `event` under the pointer
  * @param pointAt is told the index of the time under the pointer; null when it has left
  */
 export function chartIn(Plot, place, measure, state, pointAt) {
-  const { format, least = 4, steps } = MEASURES[measure];
   const { ids } = state.timeline;
   const size = () => ({ width: place.clientWidth || 300, height: place.clientHeight || 150 });
   const data = () => [state.timeline.times, ...ids.map((id) => state.timeline.lineOf(id, measure))];
+  const plot = new Plot({ ...size(), ...optionsOf(measure, state, pointAt) }, data(), place);
+  const sizes = new ResizeObserver(() => plot.setSize(size()));
+  sizes.observe(place);
+  return {
+    update() {
+      plot.setSelect({ width: 0, height: 0 }, false);
+      plot.setData(data());
+    },
+    /** Lets the lines of the other nodes fade. */
+    focus: (id) => plot.setSeries(id === undefined ? null : ids.indexOf(id) + 1, { focus: true }),
+    drop() {
+      sizes.disconnect();
+      plot.destroy();
+    },
+  };
+}
+
+function optionsOf(measure, state, pointAt) {
+  const { format, least = 4, steps } = MEASURES[measure];
+  const isTime = measure.endsWith('Millis');
   const axis = {
     stroke: GREY,
     font: '11px system-ui',
@@ -26,35 +55,43 @@ export function chartIn(Plot, place, measure, state, pointAt) {
     const stroke = state.colours.get(id);
     return { stroke, width: 1.5, points: { show: false, filter: lonePoints, size: 4, fill: stroke } };
   };
-  const options = {
-    ...size(),
+  return {
     legend: { show: false },
     focus: { alpha: 0.12 },
     padding: [TOP, 18, 0, 0],
-    cursor: { sync: { key: 'history' }, y: false, points: { size: 6 }, drag: { x: false, y: false } },
+    cursor: {
+      sync: { key: 'history', filters: { pub: (type) => type === 'mousemove' } },
+      y: false,
+      points: { size: 6 },
+      drag: { setScale: false, dist: 5 },
+    },
     scales: {
-      x: { range: () => [state.timeline.from, state.timeline.now] },
-      y: { range: (_, low, high) => [0, high > least ? high * 1.05 : least] },
+      x: { range: () => state.zoom ?? [state.timeline.from, state.timeline.now] },
+      y: isTime ? LOGARITHMIC : { range: (_, low, high) => [0, high > least ? high * 1.05 : least] },
     },
     axes: [
-      { ...axis, size: 24, space: 60, incrs: [60, 120, 300, 600, 900, 1800, 3600], values: (_, all) => all.map(clock) },
-      { ...axis, size: 56, space: 24, ...(steps && { incrs: steps }), values: (_, all) => all.map(format) },
+      { ...axis, size: 24, space: 48, incrs: [60, 120, 300, 600, 900, 1800, 3600], values: (_, all) => all.map(clock) },
+      {
+        ...axis,
+        size: 56,
+        space: 24,
+        ...(steps && { incrs: steps }),
+        ...(isTime && DECADES),
+        values: (_, all) => all.map(format),
+      },
     ],
-    series: [{}, ...ids.map(line)],
-    hooks: { setCursor: [({ cursor }) => pointAt(cursor.idx ?? null)], drawAxes: [(plot) => mark(plot, state)] },
-  };
-  const plot = new Plot(options, data(), place);
-  const sizes = new ResizeObserver(() => plot.setSize(size()));
-  sizes.observe(place);
-  return {
-    update: () => plot.setData(data()),
-    /** Lets the lines of the other nodes fade. */
-    focus: (id) => plot.setSeries(id === undefined ? null : ids.indexOf(id) + 1, { focus: true }),
-    drop() {
-      sizes.disconnect();
-      plot.destroy();
+    series: [{}, ...state.timeline.ids.map(line)],
+    hooks: {
+      setSelect: [(plot) => zoomToSelection(plot, state)],
+      setCursor: [({ cursor }) => pointAt(cursor.idx ?? null)],
+      drawAxes: [(plot) => mark(plot, state)],
     },
   };
+}
+
+function zoomToSelection(plot, state) {
+  const { left, width } = plot.select;
+  if (width) state.zoomTo([plot.posToVal(left, 'x'), plot.posToVal(left + width, 'x')]);
 }
 
 const clock = (seconds) => new Date(seconds * 1000).toLocaleTimeString('en-GB').slice(0, 5);
@@ -67,12 +104,13 @@ const lonePoints = ({ data }, series) =>
 function mark(plot, { timeline, event: pointed }) {
   const { ctx, bbox } = plot;
   const px = devicePixelRatio;
-  const xOf = (seconds) => plot.valToPos(Math.min(timeline.now, Math.max(timeline.from, seconds)), 'x', true);
+  const { min, max } = plot.scales.x;
+  const xOf = (seconds) => plot.valToPos(Math.min(max, Math.max(min, seconds)), 'x', true);
   const critical = new Path2D();
   let labelEnd = 0;
   ctx.save();
   Object.assign(ctx, { font: `${10 * px}px system-ui`, textAlign: 'left', textBaseline: 'top' });
-  for (const event of timeline.events) {
+  for (const event of timeline.events.filter((each) => each.untilSeconds >= min && each.fromSeconds <= max)) {
     const x = Math.round(xOf(event.fromSeconds));
     const width = Math.max(3 * px, xOf(event.untilSeconds) - x);
     const colour = COLOURS[event.kind] ?? COLOURS[event.level];

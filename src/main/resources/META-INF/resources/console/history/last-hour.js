@@ -11,6 +11,7 @@ import { MEASURES } from './measures.js';
 import { timelineOf } from './timeline.js';
 
 const REFRESH_MILLIS = 10_000;
+const LEAST_ZOOM_SECONDS = 60;
 const RANGES = { 5: '5 minutes', 15: '15 minutes', 60: 'hour' };
 /** With more nodes, a legend names those with the highest values. */
 const LEGEND_NODES = 6;
@@ -36,6 +37,13 @@ export class LastHour {
 
   focus(id) {
     this.#charts.forEach((chart) => chart.focus(id));
+  }
+
+  /** @param period its first and last second; undefined for the whole timeline */
+  zoomTo(period) {
+    this.zoom = period && [Math.min(period[0], period[1] - LEAST_ZOOM_SECONDS), period[1]];
+    this.#charts.forEach((chart) => chart.update());
+    this.#draw();
   }
 
   async #refresh() {
@@ -90,6 +98,7 @@ export class LastHour {
       html`<div class="row centred">
           <h2>The last ${RANGES[this.minutes]}</h2>
           <span class="quiet">${timeline ? this.#remark() : 'Loading …'}</span>
+          <button class="plain" ?hidden=${!this.zoom} @click=${() => this.zoomTo(undefined)}>Zoom out</button>
           <nav class="ranges" aria-label="Period">${Object.keys(RANGES).map(range)}</nav>
         </div>
         <div class="main-and-side">
@@ -103,7 +112,7 @@ export class LastHour {
   #remark() {
     const { times, silentNodes } = this.timeline;
     if (times[this.pointed]) return `Values at ${time(times[this.pointed] * 1000)}`;
-    return silentNodes.length ? `No report from ${list(silentNodes)}` : '';
+    return silentNodes.length ? `No report from ${list(silentNodes)}` : 'Drag across a chart to zoom in';
   }
 
   #legend(measure) {

@@ -73,27 +73,29 @@ function view({ status, diagnosis, owners, hour, upkeep, keys }, chosen, point) 
           Hover over a node to highlight its partitions.
         </figcaption>
       </figure>
-      <section class="panel">
-        <table id="members" class=${status.members.length > MANY ? 'dense' : ''}>
-          <thead>
-            <tr>
-              <th>Node</th>
-              <th>State</th>
-              <th class="number less">Partitions</th>
-              <th class="number">Data</th>
-              <th class="number less">Disk free</th>
-              <th class="number">Requests</th>
-              <th class="number less">p99</th>
-              <th class="less">Version</th>
-            </tr>
-          </thead>
-          <tbody>
-            ${status.members.map((member) => row(member, status.seenBy, hour.timeline, colours, chosen, point))}
-          </tbody>
-        </table>
-      </section>
-    </div>
-    ${links(status.members, diagnosis?.links)}`;
+      <div>
+        <section class="panel">
+          <table id="members" class=${status.members.length > MANY ? 'dense' : ''}>
+            <thead>
+              <tr>
+                <th>Node</th>
+                <th>State</th>
+                <th class="number less">Partitions</th>
+                <th class="number">Data</th>
+                <th class="number less">Disk free</th>
+                <th class="number">Requests</th>
+                <th class="number less">p99</th>
+                <th class="less">Version</th>
+              </tr>
+            </thead>
+            <tbody>
+              ${status.members.map((member) => row(member, status.seenBy, hour.timeline, colours, chosen, point))}
+            </tbody>
+          </table>
+        </section>
+        ${links(status.members, diagnosis?.links)}
+      </div>
+    </div>`;
 }
 
 function sites({ sites: all }) {

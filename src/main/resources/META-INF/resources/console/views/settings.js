@@ -52,7 +52,7 @@ function settings(page, nodes) {
   return html`<div class="row spread">
       <div>
         <h2>Settings of ${chosen.node}</h2>
-        <p class="quiet">Defaults are grey. To change a setting, restart the node with it.</p>
+        <p class="quiet">The flags with which the node was started. Defaults are grey.</p>
       </div>
       ${select(
         'Node',

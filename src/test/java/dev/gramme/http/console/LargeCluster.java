@@ -12,7 +12,10 @@ import dev.gramme.api.KeyName;
 import dev.gramme.api.Siblings;
 import dev.gramme.api.access.AccessKeyList;
 import dev.gramme.api.access.AuditEntries;
+import dev.gramme.api.access.Identity;
+import dev.gramme.api.cluster.ClusterHistory;
 import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.Members;
 import dev.gramme.api.cluster.NodeChange;
@@ -21,6 +24,7 @@ import dev.gramme.api.cluster.Plan;
 import dev.gramme.api.cluster.PurgeSums;
 import dev.gramme.api.cluster.RingHead;
 import dev.gramme.api.cluster.RingOwners;
+import dev.gramme.api.cluster.Upkeep;
 import dev.gramme.runtime.doctor.Evidence;
 import dev.gramme.runtime.doctor.Rule;
 import java.io.IOException;
@@ -34,7 +38,9 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -132,12 +138,21 @@ public final class LargeCluster implements AutoCloseable {
             case "/v1/cluster/status" -> status();
             case "/v1/cluster/members" -> new Members("large", "n01", members());
             case "/v1/cluster/ring" -> new RingOwners(head(1, MEMBERS), owners, null);
-            case "/v1/cluster/doctor" ->
-                Rule.diagnose(new Evidence(status(), new NodeLoads(List.of()), 0, new TreeMap<>(), null));
+            case "/v1/cluster/doctor" -> diagnosis();
+            case "/v1/cluster/history" -> history();
+            case "/v1/cluster/upkeep" ->
+                new Upkeep(null, List.of(new Upkeep.Expiry("n02", "--tls", WRITTEN)), List.of());
+            case "/v1/whoami" ->
+                new Identity(
+                        "large",
+                        "n01",
+                        null,
+                        List.of(new Identity.Granted(List.of("read", "admin"), List.of("*"), null)));
             case "/v1/cluster/plan" -> plan();
             case "/v1/cluster/load" ->
                 new NodeLoads(names(MEMBERS).map(this::load).toList());
-            case "/v1/buckets" -> buckets(query.startsWith("after=") ? query.substring("after=".length()) : "");
+            case "/v1/buckets" ->
+                buckets(query.replaceFirst("^(prefix=([^&]*))?.*", "$2"), query.replaceFirst("^.*?(after=|$)", ""));
             case "/v1/keys" -> new AccessKeyList(List.of());
             case "/v1/audit" -> new AuditEntries("n01", List.of());
             // The console reads one key at a time.
@@ -168,6 +183,35 @@ public final class LargeCluster implements AutoCloseable {
                                         : path.startsWith("/v1/explain/") ? explanation(name) : null;
             }
         };
+    }
+
+    /** All links are equally slow, so the doctor marks none. */
+    private Diagnosis diagnosis() {
+        Map<String, Double> slow = names(MEMBERS).collect(Collectors.toMap(to -> to, to -> 1_700.0));
+        return new Diagnosis(
+                "n01",
+                Rule.diagnose(new Evidence(status(), new NodeLoads(List.of()), 0, new TreeMap<>(), null))
+                        .findings(),
+                names(MEMBERS)
+                        .map(from -> new Diagnosis.Links(from, slow, List.of(), List.of()))
+                        .toList());
+    }
+
+    /** The last member runs a version without a history. */
+    private static ClusterHistory history() {
+        long now = System.currentTimeMillis() / 10_000 * 10;
+        List<Long> times =
+                LongStream.range(-359, 1).mapToObj(step -> now + 10 * step).toList();
+        List<Double> line = times.stream().map(time -> 1.0 + time % 70).toList();
+        return new ClusterHistory(
+                now,
+                10,
+                names(MEMBERS - 1)
+                        .map(node -> new ClusterHistory.Samples(
+                                node, times, Map.of("requestsPerSecond", line, "p99Millis", line)))
+                        .toList(),
+                List.of(),
+                List.of("n" + MEMBERS));
     }
 
     private static Stream<String> names(int members) {
@@ -272,10 +316,10 @@ public final class LargeCluster implements AutoCloseable {
                 node, new NodeLoads.Report(nowMillis, counts, requests, 0, 0, 0, 0, null, 0, 0, 4L << 40, 8L << 40));
     }
 
-    private static BucketList buckets(String after) {
+    private static BucketList buckets(String prefix, String after) {
         List<BucketList.BucketSize> page = IntStream.range(0, BUCKETS)
                 .mapToObj("bucket-%05d"::formatted)
-                .filter(name -> name.compareTo(after) > 0)
+                .filter(name -> name.startsWith(prefix) && name.compareTo(after) > 0)
                 .limit(BUCKETS_ON_A_PAGE)
                 .map(name -> new BucketList.BucketSize(name, KEYS, KEYS * 1_000L, null))
                 .toList();

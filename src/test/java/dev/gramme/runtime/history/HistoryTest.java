@@ -181,9 +181,12 @@ class HistoryTest {
     @Test
     void a_warning_is_one_event_until_it_ends_even_if_another_member_takes_over() {
         start(3);
-        find("warning", "slow");
+        find("warning", "90% slow");
+        pass(10);
+        findings.clear();
+        find("warning", "7% slow");
         find("info", "harmless");
-        pass(55);
+        pass(45);
         running.remove(n(1));
         pass(60);
         findings.clear();
@@ -192,7 +195,7 @@ class HistoryTest {
         pass(20);
 
         List<Event> events = history().events();
-        assertThat(events).extracting(Event::title).containsExactly("slow", "slow again");
+        assertThat(events).extracting(Event::title).containsExactly("90% slow", "slow again");
         assertThat(events.getFirst().fromSeconds() - START).isEqualTo(10);
         assertThat(events.getFirst().untilSeconds() - START).isBetween(115L, 135L);
         assertThat(events.getLast().untilSeconds()).isEqualTo(now);
@@ -204,6 +207,8 @@ class HistoryTest {
         start(4);
         running.keySet().removeAll(Set.of(n(3), n(4)));
         find("critical", "n3 is down");
+        pass(55);
+        assertThat(history().events()).as("while it may still be connecting").isEmpty();
         pass(20);
         assertThat(history().events()).extracting(Event::title).containsExactly("n3 is down, as seen by n2");
     }
