@@ -70,4 +70,32 @@ class CacheKeysTest {
         assertThat(keys.encode(map)).isEqualTo(keys.encode(new LinkedHashMap<>(map.descendingMap())));
         assertThat(keys.encode(new Opaque(map.keySet()))).isEqualTo(keys.encode(new Opaque(map.descendingKeySet())));
     }
+
+    static final class Query {
+        private final String text = "open";
+        private final transient String tenant;
+        private final Object trace = new Object();
+
+        Query(String tenant) {
+            this.tenant = tenant;
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Query query && text.equals(query.text) && tenant.equals(query.tenant);
+        }
+
+        @Override
+        public int hashCode() {
+            return text.hashCode();
+        }
+    }
+
+    @Test
+    void a_key_has_exactly_the_fields_of_equals() {
+        assertThat(keys.encode(new Query("north")))
+                .isEqualTo(keys.encode(new Query("north")))
+                .isNotEqualTo(keys.encode(new Query("south")))
+                .doesNotContain("north");
+    }
 }

@@ -3,10 +3,12 @@ package dev.gramme.http.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.ConditionFailedException;
 import dev.gramme.client.Gramme;
+import dev.gramme.client.GrammeException;
 import dev.gramme.client.Lock;
 import dev.gramme.client.LockTimeoutException;
 import dev.gramme.client.Locks;
@@ -17,12 +19,15 @@ import dev.gramme.http.RestServer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -176,6 +181,77 @@ class LocksTest {
             assertThat(calls.stream().map(CompletableFuture::join).filter(RateLimiter.Decision::allowed))
                     .hasSize(5);
             assertThat(limiter.tryAcquire("ann").resetAfter()).isBetween(HOUR.minusMinutes(3), HOUR);
+        }
+    }
+
+    @Test
+    void concurrent_calls_for_one_key_share_their_writes_and_a_cancelled_one_takes_no_permit() throws IOException {
+        try (Gateway gateway = new Gateway(server.url());
+                Gramme client = Gramme.builder(gateway.url())
+                        .timeout(SOON)
+                        .executor(Runnable::run)
+                        .hedging(false)
+                        .connect()) {
+            CompletableFuture<Boolean> allHaveAsked = new CompletableFuture<>();
+            AtomicInteger writes = new AtomicInteger();
+            gateway.afterWrite = reply -> {
+                writes.incrementAndGet();
+                allHaveAsked.join();
+                return reply;
+            };
+            List<CompletableFuture<RateLimiter.Decision>> calls = Stream.generate(
+                            () -> client.rateLimiter("locks", 400, HOUR)
+                                    .tryAcquireAsync("crowd", 1)
+                                    .toCompletableFuture())
+                    .limit(500)
+                    .collect(Collectors.toCollection(ArrayList::new));
+            calls.remove(1).cancel(true);
+            allHaveAsked.complete(true);
+
+            assertThat(calls.stream()
+                            .map(CompletableFuture::join)
+                            .filter(RateLimiter.Decision::allowed)
+                            .map(RateLimiter.Decision::remaining))
+                    .hasSize(400)
+                    .doesNotHaveDuplicates();
+            assertThat(writes).hasValueLessThan(5);
+        }
+    }
+
+    @Test
+    void a_window_ends_by_the_clusters_clock() throws IOException {
+        Instant behind = Instant.now().minus(Duration.ofDays(1));
+        try (FakeNode node = new FakeNode()
+                        .answering(asked -> Reply.json(
+                                "{\"consistency\":\"strong\",\"used\":1}",
+                                "Gramme-Expires:" + behind.plusSeconds(1_800),
+                                "Gramme-Ring:r "
+                                        + ("?".equals(asked.header("Gramme-Ring")) ? behind.toEpochMilli() : 0)));
+                Gramme client = Gramme.builder(node.url())
+                        .discovery(false)
+                        .hedging(false)
+                        .connect()) {
+            assertThat(client.rateLimiter("locks", 1, HOUR).tryAcquire("k").resetAfter())
+                    .isCloseTo(HOUR.dividedBy(2), SOON);
+        }
+    }
+
+    @Test
+    void a_bucket_that_was_declared_during_an_outage_is_set_up_before_its_first_use() throws IOException {
+        try (Gateway gateway = new Gateway(server.url());
+                Gramme client = Gramme.builder(gateway.url())
+                        .timeout(Duration.ofSeconds(1))
+                        .connect()) {
+            gateway.isDown = true;
+            client.declare("late", Map.of("consistency", "strong"));
+            gateway.isDown = false;
+
+            Awaitility.await()
+                    .atMost(SOON)
+                    .ignoreExceptionsInstanceOf(GrammeException.class)
+                    .until(() -> client.rateLimiter("late", 100, HOUR)
+                            .tryAcquire("k")
+                            .allowed());
         }
     }
 

@@ -12,6 +12,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,9 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A program that was compiled against a released client runs unchanged. */
+/**
+ * A program that was compiled against a released client runs unchanged. If it is a {@link BiConsumer}, that part first
+ * writes the program's data, always with the released client.
+ */
 @Tag("slow")
 @Timeout(120)
 class ReleasedApplicationTest {
@@ -49,44 +53,59 @@ class ReleasedApplicationTest {
         return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
+    /** A new release fails to compile here until it has its programs. */
+    private static List<String> programs(Release release) {
+        return switch (release) {
+            case FIRST, SECOND, THIRD -> List.of();
+            case FOURTH -> List.of("ProgramOfVersion04");
+            case FIFTH -> List.of("ProgramOfVersion04", "ProgramOfVersion05", "MappingOfVersion05", "TimesOfVersion05");
+            case SIXTH -> List.of("ProgramOfVersion04", "ProgramOfVersion05", "TimesOfVersion05", "ProgramOfVersion06");
+        };
+    }
+
     @ParameterizedTest
-    @CsvSource({"FOURTH, ProgramOfVersion04", "FIFTH, ProgramOfVersion04", "FIFTH, ProgramOfVersion05"})
-    void the_same_class_files_see_the_same_with_both_clients(Release release, String program) throws Exception {
+    @EnumSource(from = "FOURTH")
+    void the_same_class_files_see_the_same_with_both_clients(Release release) throws Exception {
         Path releasedJar =
                 release.unpack("program", directory.resolve("release")).resolve("app/gramme.jar");
         String libraries =
                 classPath(releasedJar).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
-        assertThat(ToolProvider.getSystemJavaCompiler()
-                        .run(
-                                null,
-                                null,
-                                null,
-                                "-proc:none",
-                                "-cp",
-                                libraries,
-                                "-d",
-                                directory.toString(),
-                                "src/test/resources/client/" + program + ".java"))
+        Stream<String> sources = programs(release).stream().map(name -> "src/test/resources/client/" + name + ".java");
+        String[] arguments = Stream.concat(
+                        Stream.of("-proc:none", "-cp", libraries, "-d", directory.toString()), sources)
+                .toArray(String[]::new);
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments))
                 .isZero();
 
-        try (RestServer server = new RestServer(directory.resolve("data"))) {
-            String released = run(program, releasedJar, server, "released");
+        try (RestServer server = new RestServer(directory.resolve("data"));
+                URLClassLoader released = loader(releasedJar);
+                URLClassLoader current = loader(currentClasses())) {
+            for (String program : programs(release)) {
+                String expected = run(program, released, released, server.url(), "released-" + program);
 
-            assertThat(run(program, currentClasses(), server, "current"))
-                    .isEqualTo(released)
-                    .contains("due=2026-02-02");
+                assertThat(run(program, released, current, server.url(), "current-" + program))
+                        .as(program)
+                        .isEqualTo(expected)
+                        .contains("due=2026-02-02");
+            }
         }
     }
 
     /** Jackson finds its modules through the context class loader. */
+    private static Object start(String program, ClassLoader client) throws Exception {
+        Thread.currentThread().setContextClassLoader(client);
+        return client.loadClass(program).getConstructor().newInstance();
+    }
+
     @SuppressWarnings("unchecked")
-    private String run(String program, Path client, RestServer server, String bucket) throws Exception {
+    private static String run(String program, ClassLoader writer, ClassLoader client, String url, String bucket)
+            throws Exception {
         ClassLoader before = Thread.currentThread().getContextClassLoader();
-        try (URLClassLoader loader = loader(client)) {
-            Thread.currentThread().setContextClassLoader(loader);
-            return ((BiFunction<String, String, String>)
-                            loader.loadClass(program).getConstructor().newInstance())
-                    .apply(server.url(), bucket);
+        try {
+            if (start(program, writer) instanceof BiConsumer<?, ?> data) {
+                ((BiConsumer<String, String>) data).accept(url, bucket);
+            }
+            return ((BiFunction<String, String, String>) start(program, client)).apply(url, bucket);
         } finally {
             Thread.currentThread().setContextClassLoader(before);
         }

@@ -10,30 +10,46 @@ import dev.gramme.client.cache.Cached;
 import dev.gramme.client.cache.Outage;
 import dev.gramme.client.cache.SharedCache;
 import dev.gramme.client.cache.TrustedClasses;
+import dev.gramme.client.values.Exemptions;
+import dev.gramme.client.values.Jackson2Mapper;
 import dev.gramme.http.RestServer;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.net.InetAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.AbstractList;
+import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.GregorianCalendar;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -43,6 +59,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("slow")
@@ -115,6 +132,15 @@ class SharedCacheTest {
                 EnumSet.noneOf(TimeUnit.class),
                 new EnumMap<>(Map.of(TimeUnit.DAYS, new int[][] {{1}})),
                 new TreeSet<>(Set.of(2, 1)),
+                Path.of("a/b"),
+                InetAddress.getLoopbackAddress(),
+                StandardCharsets.UTF_8,
+                new AtomicLong(7),
+                TimeZone.getTimeZone("Europe/Rome"),
+                GregorianCalendar.from(ZonedDateTime.parse("2027-03-01T09:00+01:00[Europe/Rome]")),
+                new CopyOnWriteArrayList<>(List.of(1)),
+                new AbstractMap.SimpleEntry<>(1, 2),
+                BitSet.valueOf(new long[] {5}),
                 new byte[] {0, -1},
                 new ArrayList<>(Arrays.asList(null, new Date(5))),
                 JsonNodeFactory.instance
@@ -141,13 +167,8 @@ class SharedCacheTest {
         cycle.add(cycle);
         Runnable lambda = () -> {};
         List<String> warnings = ClientWarnings.during(() -> {
-            for (Object result : List.of(
-                    cycle,
-                    lambda,
-                    new Gross(100),
-                    Collections.unmodifiableMap(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)),
-                    new TreeSet<>(String.CASE_INSENSITIVE_ORDER),
-                    Stream.of(1))) {
+            for (Object result :
+                    List.of(cycle, lambda, new Gross(100), new Bag(false), new Parent(true), Stream.of(1))) {
                 cache.put("k", "old").join();
                 cache.put("k", result).join();
                 assertThat(cache.find("k").join()).isEmpty();
@@ -209,5 +230,158 @@ class SharedCacheTest {
                     .until(() -> distant.find("kept").join().isPresent()
                             && cache.find("changed").join().isEmpty());
         }
+    }
+
+    /** Behaves like a collection of Hibernate. */
+    static final class Bag extends AbstractList<Integer> {
+        private final boolean isLoaded;
+
+        Bag(boolean isLoaded) {
+            this.isLoaded = isLoaded;
+        }
+
+        public boolean wasInitialized() {
+            return isLoaded;
+        }
+
+        @Override
+        public Integer get(int index) {
+            return 7;
+        }
+
+        @Override
+        public int size() {
+            return 1;
+        }
+    }
+
+    record Child(Parent parent) {}
+
+    static final class Parent {
+        final int id;
+        final List<Integer> loaded = new Bag(true);
+        final Collection<Child> children;
+
+        Parent(boolean hashesChildren) {
+            id = 1;
+            children = hashesChildren ? new HashSet<>() : new ArrayList<>();
+            children.add(new Child(this));
+        }
+
+        @Override
+        public int hashCode() {
+            return id;
+        }
+    }
+
+    @Test
+    void an_entity_keeps_its_loaded_collections_and_the_references_back_to_it() {
+        call(cache, "k", new Parent(false));
+        Parent hit = (Parent) call(cache, "k", null);
+
+        assertThat(hit.loaded).containsExactly(7);
+        assertThat(hit.children.iterator().next().parent()).isSameAs(hit);
+    }
+
+    @Test
+    void a_sorted_collection_keeps_its_comparator() {
+        TreeMap<String, Integer> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        headers.put("Age", 1);
+        call(cache, "k", Collections.unmodifiableMap(headers));
+        assertThat(((Map<?, ?>) call(instance(gramme, "", SOON), "k", null)).get("AGE"))
+                .isEqualTo(1);
+
+        TreeSet<String> byLength = new TreeSet<>(Comparator.comparing(String::length));
+        Collections.addAll(byLength, "aa", "b");
+        call(cache, "lambda", byLength);
+        assertThat(call(cache, "lambda", null)).hasToString("[b, aa]").isNotSameAs(byLength);
+    }
+
+    @Test
+    void a_result_with_a_secret_stays_in_each_instance_until_any_of_them_invalidates_it() {
+        record Login(@JsonIgnore String password) {}
+        Exemptions exemptions = new Exemptions(Jackson2Mapper.withDefaults());
+        List<SharedCache> both = Stream.generate(() -> new SharedCache(
+                        gramme,
+                        new Outage(gramme),
+                        new TrustedClasses(getClass().getClassLoader(), List.of()),
+                        new SharedCache.Settings(name, "cache", SOON, ""),
+                        exemptions::hiddenFields))
+                .limit(2)
+                .toList();
+        both.forEach(each -> call(each, "k", new Login("sesame")));
+
+        assertThat(both).map(each -> call(each, "k", null)).containsOnly(new Login("sesame"));
+        assertThat(gramme.bucket("cache", String.class).get(name + "::k").orElseThrow())
+                .doesNotContain("sesame");
+        both.getFirst().invalidate("k").join();
+        call(both.getFirst(), "k", new Login("new"));
+        assertThat(both.getLast().find("k").join()).isEmpty();
+    }
+
+    @Test
+    void arguments_that_only_look_alike_never_share_a_result() {
+        List<Object> keys = List.of(
+                1,
+                1L,
+                BigDecimal.ONE,
+                Optional.of(1),
+                List.of(1),
+                Set.of(1),
+                new Object[] {1},
+                List.of("a"),
+                List.of('a'),
+                List.of(URI.create("a")),
+                new Date(0),
+                new java.sql.Timestamp(0));
+        for (int i = 0; i < keys.size(); i++) {
+            assertThat(call(cache, keys.get(i), i)).isEqualTo(i);
+            assertThat(call(cache, keys.get(i), null)).isEqualTo(i);
+        }
+    }
+
+    @Test
+    void with_arguments_that_make_no_key_the_method_runs_each_time() {
+        Object key = new Object();
+        List<String> warnings = ClientWarnings.during(() -> {
+            cache.put(key, 1).join();
+            assertThat(call(cache, key, 2)).isEqualTo(2);
+            cache.invalidate(key).join();
+        });
+
+        assertThat(warnings).singleElement().asString().contains("java.lang.Object");
+    }
+
+    @Test
+    void the_only_waiter_takes_over_from_a_run_that_hangs() {
+        cache.get("blocking", CompletableFuture::new, true);
+        cache.get("async", CompletableFuture::new, true);
+        CompletableFuture<Cached> async = cache.get("async", () -> completedFuture(1), false);
+
+        assertThat(cache.getOnThisThread(
+                                "blocking",
+                                () -> completedFuture(Thread.currentThread().getName()))
+                        .join()
+                        .value())
+                .isEqualTo(Thread.currentThread().getName());
+        assertThat(async.join().value()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"cache, 1", "strong-cache, 5"})
+    void one_put_if_absent_is_the_first(String bucket, int instances) {
+        gramme.ensure("strong-cache", Map.of("consistency", "strong"));
+        List<SharedCache> all = Stream.generate(() -> new SharedCache(
+                        gramme,
+                        new Outage(gramme),
+                        new TrustedClasses(getClass().getClassLoader(), List.of()),
+                        new SharedCache.Settings(name, bucket, SOON, "")))
+                .limit(instances)
+                .toList();
+        List<CompletableFuture<Optional<Cached>>> puts = IntStream.range(0, 10)
+                .mapToObj(i -> all.get(i % instances).putIfAbsent("k", i))
+                .toList();
+
+        assertThat(puts).map(CompletableFuture::join).containsOnlyOnce(Optional.empty());
     }
 }

@@ -16,7 +16,6 @@ import dev.gramme.client.Gramme;
 import dev.gramme.client.Range;
 import dev.gramme.client.RequestFailedException;
 import dev.gramme.http.RestServer;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -219,6 +218,7 @@ class TypedValuesTest {
     static final class Hidden {
         private String name;
         private int logins;
+        private Tariff tariff = new Tariff();
 
         @JsonIgnore
         boolean isSelected;
@@ -237,7 +237,7 @@ class TypedValuesTest {
     }
 
     @Test
-    void a_value_that_would_not_come_back_is_refused() {
+    void a_value_that_would_not_come_back_as_its_class_is_refused() {
         record Plans(Set<Tariff> all) {}
         record Job(Runnable step) {}
         record Step(int number) implements Runnable {
@@ -246,14 +246,23 @@ class TypedValuesTest {
         }
         assertRefused(Plans.class, new Plans(Set.of(new Reduced(30))), "value.all[] would come back as a");
         assertRefused(Job.class, new Job(new Step(1)), "can't be read back");
-        assertRefused(Object.class, Map.of("pi", new BigDecimal("3.14159265358979323846")), "value[pi]");
+        record Both(Hidden first, Tariff second) {}
+        Hidden user = new Hidden();
+        user.logins++;
+        assertRefused(Both.class, new Both(user, new Reduced(30)), "value.second");
+    }
 
-        gramme.bucket("plain", Hidden.class).put("hidden", new Hidden());
-        assertThatThrownBy(() -> gramme.bucket("plain", Hidden.class).update("hidden", null, old -> {
-                    old.logins++;
-                    return old;
-                }))
-                .hasMessageContaining("value.logins");
+    @Test
+    void a_field_that_the_mapping_leaves_out_is_reported_once() {
+        Hidden user = new Hidden();
+        user.logins++;
+        user.tariff = new Reduced(30);
+        List<String> warnings = ClientWarnings.during(() -> {
+            gramme.bucket("plain", Hidden.class).put("hidden", user);
+            gramme.bucket("plain", Hidden.class).update("hidden", null, old -> user);
+        });
+
+        assertThat(warnings).singleElement().asString().contains("value.logins");
     }
 
     @Test

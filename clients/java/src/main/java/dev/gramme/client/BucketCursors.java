@@ -4,9 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.client.values.Zones;
+import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -51,24 +53,29 @@ final class BucketCursors<T> {
     }
 
     /**
-     * Returns one path, or two if a time is sought that may be stored with or without its zone. As a bound, the shorter
-     * form covers both.
+     * Returns a path for each spelling in which a sought time may be stored. As a bound, the form without a zone covers
+     * both.
      *
      * @param indexFields the pointers of the index's fields, which say how to write the operands
      */
     private List<String> paths(Range range, JsonNode indexFields) {
-        String path = path(range, indexFields, true);
-        return range.has(ZonedDateTime.class)
-                ? Stream.of(path(range, indexFields, false), path).distinct().toList()
-                : List.of(path);
+        if (!range.has(ZonedDateTime.class) && !range.has(OffsetDateTime.class)) {
+            return List.of(path(range, indexFields, Zones::strip));
+        }
+        return Stream.of(
+                        path(range, indexFields, Zones::strip),
+                        path(range, indexFields, (operand, text) -> text),
+                        path(range, indexFields, Zones::restore))
+                .distinct()
+                .toList();
     }
 
-    private String path(Range range, JsonNode indexFields, boolean seeksZone) {
+    private String path(Range range, JsonNode indexFields, BiFunction<Object, String, String> spelling) {
         String query = range.with("values", "true").query((parameter, operand) -> {
             boolean isSought = parameter.equals("equals");
             String text =
                     view.codec().operand(indexFields.path(isSought ? 0 : 1).textValue(), operand);
-            return isSought && seeksZone ? text : Zones.strip(operand, text);
+            return isSought ? spelling.apply(operand, text) : Zones.strip(operand, text);
         });
         return view.rangePath() + query + requests.quorum();
     }

@@ -169,7 +169,9 @@ final class BucketTasks<T> {
                     && put.fields().has("expires")) {
                 Instant expires = Instant.parse(put.fields().remove("expires").asText());
                 long seconds =
-                        Math.round(Duration.between(Instant.now(), expires).toMillis() / 1000.0);
+                        Math.round(Duration.between(requests.clusterTime().orElseGet(Instant::now), expires)
+                                        .toMillis()
+                                / 1000.0);
                 return run(call, put.with("ttl", Long.toString(Math.max(1, seconds))));
             }
             throw e;
@@ -177,13 +179,24 @@ final class BucketTasks<T> {
     }
 
     Task<Void> patch(String key, Change change) {
-        return write("patch", () -> view.change("patch", key, change));
+        return task(
+                "patch",
+                call -> change(call, key, change)
+                        .thenCompose(patch -> run(call, patch))
+                        .thenAccept(answer -> {}));
+    }
+
+    private CompletableFuture<Operation> change(Call call, String key, Change change) {
+        Patch patch = view.codec().patch(change);
+        return patch.respell(
+                call, requests, () -> view.operation("get", key), view.withJson("patch", key, patch.json()));
     }
 
     Task<T> patchAndGet(String key, Change change) {
         return task(
                 "patchAndGet",
-                call -> run(call, view.change("patch", key, change).returningValue())
+                call -> change(call, key, change)
+                        .thenCompose(patch -> run(call, patch.returningValue()))
                         .thenCompose(written -> patched(call, key, written)));
     }
 

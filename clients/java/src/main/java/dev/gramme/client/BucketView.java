@@ -93,10 +93,6 @@ record BucketView<T>(
         return put(key, value).with("ifNoneMatch", "\"none\"");
     }
 
-    Operation change(String kind, String key, Change change) {
-        return withJson(kind, key, codec.json(change));
-    }
-
     Operation withJson(String kind, String key, String json) {
         return withOptions(operation(kind, key)).with("text", json).with("contentType", "application/json");
     }

@@ -57,6 +57,13 @@ final class Call {
         return new Call(Runnable::run, false, authorization, headers, failure -> {});
     }
 
+    /** Like {@link #detached()}, with further headers. */
+    Call detached(Map<String, String> further) {
+        Map<String, String> all = new HashMap<>(headers);
+        all.putAll(further);
+        return new Call(Runnable::run, false, authorization, all, observation);
+    }
+
     void hedged() {
         try {
             observation.hedged();

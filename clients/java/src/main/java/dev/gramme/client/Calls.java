@@ -1,7 +1,5 @@
 package dev.gramme.client;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +38,7 @@ final class Calls {
     private final Map<Call, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
     private final Set<Runnable> followers = ConcurrentHashMap.newKeySet();
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
+    private final PendingSetups setups = new PendingSetups();
     private volatile boolean isClosed;
 
     Calls(Steps steps, Supplier<String> authorization, Supplier<Map<String, String>> headers, CallListener listener) {
@@ -66,6 +65,22 @@ final class Calls {
     /** Runs a task on this thread. An interrupt aborts it, and the thread stays interrupted. */
     <R> R block(Task<R> task) {
         return block(task, call -> call.abort(INTERRUPTED));
+    }
+
+    /** Runs the setup of a bucket now or, during an outage, before the bucket's first use. Only one of them waits. */
+    void blockOrDefer(Task<Void> setup) {
+        if (setups.isEmpty()) {
+            try {
+                block(setup);
+                return;
+            } catch (GrammeException e) {
+                if (!e.isTransient()) {
+                    throw e;
+                }
+                warn("Gramme is unavailable, so buckets will be set up when they are first used: " + e.getMessage());
+            }
+        }
+        setups.add(setup);
     }
 
     /** Runs a task that cleans up, even if the thread is interrupted. */
@@ -123,7 +138,7 @@ final class Calls {
         if (isClosed) {
             call.abort(CLOSED);
         }
-        completedFuture(call).thenCompose(task.work()).whenComplete((value, failure) -> {
+        setups.runBefore(task, call).thenCompose(task.work()).whenComplete((value, failure) -> {
             inFlight.remove(call);
             Throwable cause = failure == null ? null : Call.unwrap(failure);
             try {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -123,6 +124,17 @@ public final class Change {
 
     public Change ifExists(String field) {
         return onlyIf(field, "exists", true);
+    }
+
+    /** Whether a node compares an operand that may contain a time with a zone or an offset. */
+    boolean comparesObjects() {
+        return steps.stream()
+                .filter(step -> List.of("if", "add", "discard").contains(step.path.get(0)))
+                .flatMap(step -> step.value instanceof List<?> all ? all.stream() : Stream.ofNullable(step.value))
+                .anyMatch(value -> !(value instanceof String
+                        || value instanceof Number
+                        || value instanceof Boolean
+                        || value instanceof Instant));
     }
 
     /** Writes a value with the application's mapper. */

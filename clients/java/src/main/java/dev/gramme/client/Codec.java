@@ -3,8 +3,7 @@ package dev.gramme.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.RawValue;
-import dev.gramme.client.values.Comparison;
-import dev.gramme.client.values.Exemptions;
+import dev.gramme.client.values.ReadBack;
 import dev.gramme.client.values.ValueMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +26,7 @@ final class Codec<T> {
     private final String bucket;
     private final ValueMapper mapper;
     /** Null if values are not checked. */
-    private final @Nullable Exemptions exemptions;
+    private final @Nullable ReadBack readBack;
 
     private final Type type;
     private final @Nullable BinaryOperator<T> merge;
@@ -35,18 +34,18 @@ final class Codec<T> {
     Codec(
             String bucket,
             ValueMapper mapper,
-            @Nullable Exemptions exemptions,
+            @Nullable ReadBack readBack,
             Type type,
             @Nullable BinaryOperator<T> merge) {
         this.bucket = bucket;
         this.mapper = mapper;
-        this.exemptions = exemptions;
+        this.readBack = readBack;
         this.type = type;
         this.merge = merge;
     }
 
     Codec<T> mergingWith(BinaryOperator<T> function) {
-        return new Codec<>(bucket, mapper, exemptions, type, function);
+        return new Codec<>(bucket, mapper, readBack, type, function);
     }
 
     Codec<T> unchecked() {
@@ -120,18 +119,18 @@ final class Codec<T> {
                 : put.with("base64", Base64.getEncoder().encodeToString((byte[]) value));
     }
 
-    /** Returns the JSON of a value, and throws if a get would not return that value. */
+    /** Returns the JSON of a value, and throws if a get could not return it as its class. */
     String checked(T value, String json) {
-        if (exemptions == null) {
+        if (readBack == null) {
             return json;
         }
-        Object copy;
+        Optional<String> difference;
         try {
-            copy = mapper.read(JsonText.escapeLoneSurrogates(json).getBytes(StandardCharsets.UTF_8), type);
+            difference = readBack.lostClass(
+                    value, type, JsonText.escapeLoneSurrogates(json).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw refusal("it can't be read back as " + typeName() + " (" + e.getMessage() + ")", e);
         }
-        Optional<String> difference = Comparison.difference(value, copy, exemptions::comparedFields);
         if (difference.isPresent()) {
             throw refusal(difference.get(), null);
         }
@@ -150,9 +149,11 @@ final class Codec<T> {
         return TypeFactory.defaultInstance().constructType(type).toCanonical();
     }
 
-    String json(Change change) {
-        return change.json((pointer, value) -> new RawValue(field(pointer, value)))
-                .toString();
+    Patch patch(Change change) {
+        return new Patch(
+                change.json((pointer, value) -> new RawValue(field(pointer, value))),
+                mapper.convertsTimes(),
+                change.comparesObjects());
     }
 
     private String field(String pointer, @Nullable Object value) {

@@ -2,8 +2,8 @@ package dev.gramme.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.gramme.client.values.Exemptions;
 import dev.gramme.client.values.Jackson2Mapper;
+import dev.gramme.client.values.ReadBack;
 import dev.gramme.client.values.ValueMapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +17,7 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
@@ -41,8 +42,9 @@ public class Gramme implements AutoCloseable {
     private final BucketProperties buckets;
     private final Task<Boolean> readiness;
     private final ValueMapper mapper;
-    private final Exemptions exemptions;
+    private final ReadBack readBack;
     private final Leases leases;
+    private final SharedRounds<Long, RateLimiter.Decision> permits;
 
     private Gramme(Builder builder) {
         HttpClient client = builder.http.build();
@@ -59,7 +61,8 @@ public class Gramme implements AutoCloseable {
         buckets = new BucketProperties(requests, router);
         readiness = Readiness.probe(requests, router);
         mapper = builder.mapper != null ? builder.mapper : Jackson2Mapper.withDefaults();
-        exemptions = new Exemptions(mapper);
+        readBack = new ReadBack(mapper);
+        permits = new SharedRounds<>(requests.timeoutNanos());
         leases = new Leases(calls, requests);
     }
 
@@ -97,7 +100,7 @@ public class Gramme implements AutoCloseable {
     }
 
     private <T> BucketTasks<T> tasks(String bucket, Type type) {
-        Codec<T> codec = new Codec<>(bucket, mapper, exemptions, type, null);
+        Codec<T> codec = new Codec<>(bucket, mapper, readBack, type, null);
         return new BucketTasks<>(leases, requests, buckets, new BucketView<>(codec, 0, Map.of(), null));
     }
 
@@ -108,7 +111,7 @@ public class Gramme implements AutoCloseable {
 
     /** Returns a limiter that counts in a strong bucket. The window must be whole seconds. */
     public RateLimiter rateLimiter(String bucket, long limit, Duration window) {
-        return new RateLimiter(calls, tasks(bucket, String.class), limit, window, requests.timeoutNanos());
+        return new RateLimiter(calls, requests, permits, tasks(bucket, String.class), limit, window);
     }
 
     /**
@@ -118,6 +121,14 @@ public class Gramme implements AutoCloseable {
      */
     public void ensure(String bucket, Map<String, ?> properties) {
         calls.block(buckets.ensure(bucket, properties));
+    }
+
+    /**
+     * Like {@link #ensure}, but lets a service start while the cluster is unavailable. The properties are then set
+     * before this client first uses the bucket.
+     */
+    public void declare(String bucket, Map<String, ?> properties) {
+        calls.blockOrDefer(buckets.ensure(bucket, new LinkedHashMap<>(properties)));
     }
 
     /**
@@ -273,7 +284,7 @@ public class Gramme implements AutoCloseable {
 
         /**
          * Sets the mapper for values. The default one has the modules on the class path, writes dates in ISO 8601, and
-         * skips unknown fields. The client works with a copy, which keeps the offsets and zones of times.
+         * skips unknown fields. Times keep their offsets and zones, unless the mapper has a time zone.
          */
         public Builder mapper(ObjectMapper values) {
             return valueMapper(new Jackson2Mapper(values));

@@ -5,20 +5,24 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * Grants each key a number of permits in a fixed window, which starts with the key's first permit. The count is exact
- * across all Java and TypeScript clients, also with retries. Refused calls write nothing. Immutable and thread-safe.
+ * across all clients, also with retries. Refused calls write nothing, and a client's concurrent calls for one key share
+ * their requests. Immutable and thread-safe.
  */
 public class RateLimiter {
     private final Calls calls;
     private final BucketTasks<String> bucket;
     private final long limit;
     private final Duration window;
-    private final long timeoutNanos;
+    private final Requests requests;
+    private final SharedRounds<Long, Decision> rounds;
 
     /**
      * The answer to a request for permits.
@@ -28,7 +32,13 @@ public class RateLimiter {
      */
     public record Decision(boolean allowed, long remaining, Duration resetAfter) {}
 
-    RateLimiter(Calls calls, BucketTasks<String> bucket, long limit, Duration window, long timeoutNanos) {
+    RateLimiter(
+            Calls calls,
+            Requests requests,
+            SharedRounds<Long, Decision> rounds,
+            BucketTasks<String> bucket,
+            long limit,
+            Duration window) {
         if (limit < 1) {
             throw new IllegalArgumentException("a rate limit must be at least 1, not " + limit);
         }
@@ -36,7 +46,8 @@ public class RateLimiter {
         this.bucket = bucket;
         this.limit = limit;
         this.window = BucketView.wholeSeconds("a rate limiter's window", window);
-        this.timeoutNanos = timeoutNanos;
+        this.requests = requests;
+        this.rounds = rounds;
     }
 
     /** Takes one permit, if there is one left. Throws a {@link GrammeException} if the cluster can't decide. */
@@ -63,16 +74,24 @@ public class RateLimiter {
                 throw new IllegalArgumentException("ask for 1 to " + limit + " permits, not " + permits);
             }
             String counter = "rate:" + window.toSeconds() + ':' + key;
-            long endNanos = System.nanoTime() + timeoutNanos;
-            return bucket.requireStrong(call, counter).thenCompose(strong -> decide(call, counter, permits, endNanos));
+            // A response has the node's time only if the request has asked for the ring.
+            Call detached = call.detached(requests.clusterTime().isPresent() ? Map.of() : Map.of("Gramme-Ring", "?"));
+            String subject = bucket.view().name() + '/' + counter + " (limit " + limit + ')';
+            return rounds.join(call, detached, subject, permits, (sender, wanted) -> {
+                long endNanos = System.nanoTime() + requests.timeoutNanos();
+                return bucket.requireStrong(sender, counter)
+                        .thenCompose(strong -> decide(sender, counter, wanted, endNanos));
+            });
         });
     }
 
-    private CompletableFuture<Decision> decide(Call call, String key, long permits, long endNanos) {
+    private CompletableFuture<List<Decision>> decide(Call call, String key, List<Long> wanted, long endNanos) {
         return bucket.fetch(call, key).thenCompose(read -> {
             long used = read.isAbsent() ? 0 : used(key, read);
-            if (used > limit - permits) {
-                return completedFuture(decision(false, used, read));
+            List<Long> grants = grants(wanted, limit - used);
+            long permits = grants.stream().mapToLong(Long::longValue).sum();
+            if (permits == 0) {
+                return completedFuture(decisions(grants, used, read));
             }
             return bucket.runIf(call, read.isAbsent() ? first(key, permits) : further(key, permits))
                     .thenCompose(written -> {
@@ -80,16 +99,28 @@ public class RateLimiter {
                             Answer answer = written.get();
                             return completedFuture(
                                     answer.status() == 200
-                                            ? decision(true, used(key, answer), answer)
-                                            : decision(true, used + permits, read));
+                                            ? decisions(grants, used(key, answer) - permits, answer)
+                                            : decisions(grants, used, read));
                         }
                         if (System.nanoTime() - endNanos > 0) {
                             throw new ConditionFailedException(
                                     "other callers kept changing " + key + " until the timeout", "", List.of());
                         }
-                        return decide(call, key, permits, endNanos);
+                        return decide(call, key, wanted, endNanos);
                     });
         });
+    }
+
+    /** Serves the callers in their order. One that asks for more than is left gets 0. */
+    private static List<Long> grants(List<Long> wanted, long available) {
+        List<Long> grants = new ArrayList<>();
+        long left = available;
+        for (long permits : wanted) {
+            long granted = permits <= left ? permits : 0;
+            grants.add(granted);
+            left -= granted;
+        }
+        return grants;
     }
 
     private Operation first(String key, long permits) {
@@ -115,12 +146,19 @@ public class RateLimiter {
         return used.asLong();
     }
 
-    private Decision decision(boolean allowed, long used, Answer counter) {
+    private List<Decision> decisions(List<Long> grants, long usedBefore, Answer counter) {
         Duration left = Siblings.of(counter)
                 .expires()
-                .map(end -> Duration.between(Instant.now(), end))
+                .map(end -> Duration.between(requests.clusterTime().orElseGet(Instant::now), end))
                 .filter(time -> time.compareTo(window) < 0)
                 .orElse(window);
-        return new Decision(allowed, Math.max(0, limit - used), left.isNegative() ? Duration.ZERO : left);
+        List<Decision> decisions = new ArrayList<>();
+        long used = usedBefore;
+        for (long granted : grants) {
+            used += granted;
+            decisions.add(
+                    new Decision(granted > 0, Math.max(0, limit - used), left.isNegative() ? Duration.ZERO : left));
+        }
+        return decisions;
     }
 }

@@ -4,9 +4,11 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -55,6 +57,12 @@ final class Requests {
     /** Returns what to append to the query of a request for values. */
     String quorum() {
         return quorum;
+    }
+
+    /** Returns empty if no node has told its time lately. */
+    Optional<Instant> clusterTime() {
+        long millis = router.clusterMillis(System.nanoTime());
+        return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
     }
 
     long timeoutNanos() {

@@ -3,10 +3,12 @@ package dev.gramme.client;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ public class Transaction {
     private final Calls calls;
     private final Requests requests;
     private final ArrayNode operations = Answer.JSON.createArrayNode();
+    private final List<Function<Call, CompletableFuture<Operation>>> respellings = new ArrayList<>();
     private volatile List<Answer> answers = List.of();
 
     Transaction(Calls calls, Requests requests) {
@@ -106,7 +109,7 @@ public class Transaction {
     }
 
     public Transaction patch(Bucket<?> bucket, String key, Change change) {
-        return add(bucket.view().change("patch", key, change));
+        return add(bucket.view(), "patch", key, change);
     }
 
     public Transaction delete(Bucket<?> bucket, String key) {
@@ -115,7 +118,7 @@ public class Transaction {
 
     /** Requires that a document meets conditions, such as {@code Change.none().ifExists("/name")}. */
     public Transaction check(Bucket<?> bucket, String key, Change conditions) {
-        return add(bucket.view().change("check", key, conditions));
+        return add(bucket.view(), "check", key, conditions);
     }
 
     /** Requires that a key is still as an earlier transaction has read it. */
@@ -126,6 +129,13 @@ public class Transaction {
     /** Requires that nobody else has acquired this lock, and that it has neither expired nor been released. */
     public Transaction holding(Lock lock) {
         return add(lock.check());
+    }
+
+    private Transaction add(BucketView<?> view, String kind, String key, Change change) {
+        Patch patch = view.codec().patch(change);
+        Operation operation = view.withJson(kind, key, patch.json());
+        respellings.add(call -> patch.respell(call, requests, () -> view.operation("get", key), operation));
+        return add(operation);
     }
 
     private Transaction add(Operation operation) {
@@ -157,12 +167,15 @@ public class Transaction {
     private CompletableFuture<Void> send(Call call) {
         checkOpen();
         int count = operations.size();
-        CompletableFuture<Answer> committed = Call.recover(requests.commit(call, operations), e -> {
-            throw Edit.hasExpired(e)
-                    ? new ConditionFailedException(
-                            "a value to be replaced has expired since it was read", e.type(), List.of())
-                    : e;
-        });
+        CompletableFuture<Void> respelled = CompletableFuture.allOf(
+                respellings.stream().map(each -> each.apply(call)).toArray(CompletableFuture<?>[]::new));
+        CompletableFuture<Answer> committed =
+                Call.recover(respelled.thenCompose(all -> requests.commit(call, operations)), e -> {
+                    throw Edit.hasExpired(e)
+                            ? new ConditionFailedException(
+                                    "a value to be replaced has expired since it was read", e.type(), List.of())
+                            : e;
+                });
         return committed.thenAccept(answer -> {
             List<Answer> all = answer.split(count);
             if (all.get(0).status() == Attempts.LOST) {

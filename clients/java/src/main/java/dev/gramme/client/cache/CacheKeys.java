@@ -1,58 +1,28 @@
 package dev.gramme.client.cache;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.BeanDescription;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationConfig;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.databind.ser.BeanSerializer;
-import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
-import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
-/**
- * Turns the arguments of a cached method into a key that is the same in every process. Different arguments must never
- * share a key, so this writes the class and all fields of an object, whatever its {@code toString} or its Jackson
- * annotations leave out. Numbers, dates and collections count by their contents, so {@code 1} and {@code 1L} are alike.
- */
+/** Turns the arguments of a cached method into a key that is the same in every process. See {@link KeyWriter}. */
 public final class CacheKeys {
     private static final int MAX_PLAIN_BYTES = 512;
     /** Marks a string. No JSON begins with it. */
     private static final String STRING = ":";
 
     private final String prefix;
-    private final ObjectMapper mapper = JsonMapper.builder()
-            .disable(MapperFeature.USE_ANNOTATIONS)
-            .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .visibility(PropertyAccessor.ALL, JsonAutoDetect.Visibility.NONE)
-            .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
-            .addModules(new JavaTimeModule(), new Jdk8Module())
-            .addModule(new SimpleModule()
-                    .addSerializer(Set.class, new SortedElements())
-                    .addSerializer(Map.class, new SortedEntries())
-                    .addSerializer(Enum.class, new QualifiedConstant())
-                    .setSerializerModifier(new WithClassName()))
-            .build();
+
+    /**
+     * Where the entry for some arguments is, and how to recognise it. Look-alikes such as {@code 1} and {@code 1L} have
+     * the same place, as in earlier versions, whose instances must reach it with their invalidations.
+     *
+     * @param seal ends the entry, and differs for all arguments that are not equal
+     * @param acceptsUnsealed whether an entry of version 0.6 will do, which overlooked some fields of objects
+     */
+    record Key(String stored, String seal, boolean acceptsUnsealed) {}
 
     public CacheKeys(String cache) {
         prefix = URLEncoder.encode(cache, StandardCharsets.UTF_8) + ':';
@@ -64,22 +34,21 @@ public final class CacheKeys {
     }
 
     public String encode(Object key) {
-        if (key == SharedCache.NO_ARGUMENTS) {
-            return prefix;
+        return of(key).stored();
+    }
+
+    /** @throws IllegalArgumentException if the arguments can't be told from others */
+    Key of(Object arguments) {
+        if (arguments == SharedCache.NO_ARGUMENTS) {
+            return new Key(prefix, "", true);
         }
-        if (key instanceof String text && isPlain(text)) {
-            return prefix + STRING + text;
+        if (arguments instanceof String text && isPlain(text)) {
+            return new Key(prefix + STRING + text, "", true);
         }
-        try {
-            byte[] json = mapper.writeValueAsBytes(key);
-            return prefix
-                    + (json.length > MAX_PLAIN_BYTES ? '#' + digest(json) : new String(json, StandardCharsets.UTF_8));
-        } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException(
-                    "The arguments can't be written as a cache key. Choose simple ones for the key,"
-                            + " or use a key generator: " + e.getOriginalMessage(),
-                    e);
-        }
+        KeyWriter writer = new KeyWriter();
+        KeyWriter.Form form = writer.write(arguments);
+        String text = isPlain(form.text()) && !writer.hasTransientState() ? form.text() : '#' + digest(form.text());
+        return new Key(prefix + text, digest(form.exact()), !form.text().contains("{"));
     }
 
     /** Returns the original of a key, if that was a short string. */
@@ -94,64 +63,12 @@ public final class CacheKeys {
                 && StandardCharsets.UTF_8.newEncoder().canEncode(text);
     }
 
-    private static String digest(byte[] bytes) {
+    private static String digest(String text) {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    /** The order of a set differs between processes. */
-    private final class SortedElements extends JsonSerializer<Object> {
-        @Override
-        public void serialize(Object set, JsonGenerator json, SerializerProvider provider) throws IOException {
-            Set<String> elements = new TreeSet<>();
-            for (Object element : (Set<?>) set) {
-                elements.add(mapper.writeValueAsString(element));
-            }
-            json.writeRawValue('[' + String.join(",", elements) + ']');
-        }
-    }
-
-    /** Jackson would write a map's keys with {@code toString}. */
-    private final class SortedEntries extends JsonSerializer<Object> {
-        @Override
-        public void serialize(Object map, JsonGenerator json, SerializerProvider provider) throws IOException {
-            Set<String> entries = new TreeSet<>();
-            for (Map.Entry<?, ?> entry : ((Map<?, ?>) map).entrySet()) {
-                entries.add(
-                        mapper.writeValueAsString(entry.getKey()) + ':' + mapper.writeValueAsString(entry.getValue()));
-            }
-            json.writeRawValue('{' + String.join(",", entries) + '}');
-        }
-    }
-
-    private static final class QualifiedConstant extends JsonSerializer<Object> {
-        @Override
-        public void serialize(Object value, JsonGenerator json, SerializerProvider provider) throws IOException {
-            Enum<?> constant = (Enum<?>) value;
-            json.writeRawValue(constant.getDeclaringClass().getName() + '.' + constant.name());
-        }
-    }
-
-    private static final class WithClassName extends BeanSerializerModifier {
-        private static final long serialVersionUID = 1;
-
-        @Override
-        public JsonSerializer<?> modifySerializer(
-                SerializationConfig config, BeanDescription type, JsonSerializer<?> serializer) {
-            if (!(serializer instanceof BeanSerializer fields)) {
-                return serializer;
-            }
-            return new BeanSerializer(fields) {
-                @Override
-                protected void serializeFields(Object value, JsonGenerator json, SerializerProvider provider)
-                        throws IOException {
-                    json.writeStringField("@", value.getClass().getName());
-                    super.serializeFields(value, json, provider);
-                }
-            };
         }
     }
 }

@@ -51,6 +51,16 @@ final class Entries {
         return outage.isOn() ? completedFuture(false) : succeeds(bucket.put(key, entry), "has not stored a result");
     }
 
+    /** Returns whether the entry was stored as the key's first; false also if the bucket is not strong. */
+    CompletableFuture<Boolean> create(String key, String entry) {
+        return outage.isOn()
+                ? completedFuture(false)
+                : bucket.putIfAbsent(key, entry).toCompletableFuture().exceptionally(failure -> {
+                    failed("can't make putIfAbsent atomic across instances", failure);
+                    return false;
+                });
+    }
+
     /** Deletes an entry now, or else after the outage. */
     CompletableFuture<Void> discard(String key) {
         CompletableFuture<Boolean> deletion =

@@ -2,13 +2,20 @@ package dev.gramme.client.cache;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.gramme.client.values.Fields;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Array;
+import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,28 +35,36 @@ final class EntryWriter {
     private final TrustedClasses classes;
     private final JsonGenerator out;
     private final Map<String, Integer> types = new LinkedHashMap<>();
+    private final Function<Class<?>, List<Field>> secretFields;
+    private final List<Comparator<?>> comparators = new ArrayList<>();
+    /** The depth of each object that is being written, so that a child can refer back to it. */
+    private final Map<Object, Integer> ancestors = new IdentityHashMap<>();
+
+    private boolean hasSecrets;
     private int parts;
 
-    private EntryWriter(TrustedClasses classes, JsonGenerator out) {
+    private EntryWriter(TrustedClasses classes, Function<Class<?>, List<Field>> secretFields, JsonGenerator out) {
+        this.secretFields = secretFields;
         this.classes = classes;
         this.out = out;
     }
 
     /** @throws IllegalArgumentException if the result can't be stored whole */
-    static String write(@Nullable Object result, TrustedClasses classes) {
+    static Entry write(@Nullable Object result, TrustedClasses classes, Function<Class<?>, List<Field>> secretFields) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (JsonGenerator out = JSON.createGenerator(bytes)) {
-            EntryWriter writer = new EntryWriter(classes, out);
+            EntryWriter writer = new EntryWriter(classes, secretFields, out);
             out.writeStartObject();
             out.writeFieldName("value");
             writer.write(result, 0);
             out.writeFieldName("types");
             out.writeArray(writer.types.keySet().toArray(String[]::new), 0, writer.types.size());
             out.writeEndObject();
+            out.flush();
+            return new Entry(bytes.toString(StandardCharsets.UTF_8), writer.comparators, writer.hasSecrets);
         } catch (IOException | IllegalAccessException | LinkageError e) {
             throw new IllegalArgumentException(e.toString(), e);
         }
-        return bytes.toString(StandardCharsets.UTF_8);
     }
 
     private void write(@Nullable Object value, int depth) throws IOException, IllegalAccessException {
@@ -60,13 +75,19 @@ final class EntryWriter {
             out.writeObject(value);
             return;
         }
-        Composite composite = takeApart(value);
+        Integer ancestor = ancestors.get(value);
+        Composite composite =
+                ancestor == null ? takeApart(value) : new Composite("reference ancestor", List.of(ancestor));
+        if (composite.type().startsWith("object ") && !value.getClass().isRecord()) {
+            ancestors.put(value, depth);
+        }
         out.writeStartArray();
         out.writeNumber(types.computeIfAbsent(composite.type(), first -> types.size()));
         for (Object part : composite.parts()) {
             write(part, depth + 1);
         }
         out.writeEndArray();
+        ancestors.remove(value, depth);
     }
 
     private record Composite(String type, List<?> parts) {}
@@ -82,6 +103,10 @@ final class EntryWriter {
             return new Composite(
                     "container " + container, container.parts(value).toList());
         }
+        SortedContainer sorted = SortedContainer.of(value);
+        if (sorted != null) {
+            return new Composite("sorted " + sorted, SortedContainer.parts(value));
+        }
         if (value instanceof Enum<?> constant) {
             return new Composite("enum " + trusted(constant.getDeclaringClass()), List.of(constant.name()));
         }
@@ -93,11 +118,25 @@ final class EntryWriter {
                             .mapToObj(i -> Array.get(value, i))
                             .toList());
         }
+        if (value instanceof Comparator<?> code
+                && (type.isSynthetic() || type.isAnonymousClass() || Fields.isOfJdk(type))) {
+            comparators.add(code);
+            return new Composite("comparator local", List.of(comparators.size() - 1));
+        }
+        return takeApart(value, type);
+    }
+
+    private Composite takeApart(Object value, Class<?> type) throws IllegalAccessException {
         Shape shape = Shape.of(type);
         String constant = shape.constantName(value);
-        return constant != null
-                ? new Composite("constant " + trusted(type), List.of(constant))
-                : new Composite("object " + trusted(type) + ' ' + shape.signature(), shape.parts(value));
+        if (constant != null) {
+            return new Composite("constant " + trusted(type), List.of(constant));
+        }
+        for (Field field : secretFields.apply(type)) {
+            hasSecrets |=
+                    !Objects.equals(Shape.zero(field), Fields.opened(field).get(value));
+        }
+        return new Composite("object " + trusted(type) + ' ' + shape.signature(), shape.parts(value));
     }
 
     private String trusted(Class<?> type) {

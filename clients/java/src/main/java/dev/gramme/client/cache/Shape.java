@@ -1,12 +1,14 @@
 package dev.gramme.client.cache;
 
 import dev.gramme.client.values.Fields;
+import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ final class Shape {
     private final List<Field> fields;
     private final List<Field> constants;
     private final String signature;
+    private final boolean hasEquals;
 
     private Shape(Class<?> type) {
         this.type = type;
@@ -41,6 +44,8 @@ final class Shape {
                 .filter(field -> Modifier.isStatic(field.getModifiers()) && Modifier.isFinal(field.getModifiers()))
                 .filter(field -> field.getType().isAssignableFrom(type))
                 .toList();
+        hasEquals = Stream.of(type.getMethods())
+                .noneMatch(method -> method.getName().equals("equals") && method.getDeclaringClass() == Object.class);
         signature = fields.stream()
                 .map(field -> field.getName() + ':' + field.getGenericType().getTypeName())
                 .collect(Collectors.joining(";", "{", "}"));
@@ -82,18 +87,48 @@ final class Shape {
         return parts;
     }
 
-    Object build(List<?> parts) throws ReflectiveOperationException {
-        if (type.isRecord()) {
-            return buildRecord(parts);
+    boolean hasEquals() {
+        return hasEquals;
+    }
+
+    /** Returns the value of a field that was never set. */
+    static @Nullable Object zero(Field field) {
+        return Array.get(Array.newInstance(field.getType(), 1), 0);
+    }
+
+    /**
+     * Returns the parts, with {@link #zero} for those that {@code equals} ignores, such as a cached hash code. A part is
+     * dropped only if a copy without it equals the value, so values with the same result are equal.
+     */
+    List<?> significantParts(Object value) throws IllegalAccessException {
+        List<@Nullable Object> parts = new ArrayList<>(parts(value));
+        for (int i = 0; hasEquals && i < parts.size(); i++) {
+            Object part = parts.set(i, zero(fields.get(i)));
+            if (!Objects.equals(parts.get(i), part) && !equalsCopy(value, parts)) {
+                parts.set(i, part);
+            }
         }
-        Object value = blank();
+        return parts;
+    }
+
+    private boolean equalsCopy(Object value, List<?> parts) {
+        try {
+            Object copy = type.isRecord() ? buildRecord(parts) : fill(allocate(), parts);
+            // A constructor or a lazy getter may have replaced null with something else, such as the current tenant.
+            return value.equals(copy) && copy.equals(value) && parts(copy).equals(parts);
+        } catch (ReflectiveOperationException | RuntimeException | AssertionError needsThePart) {
+            return false;
+        }
+    }
+
+    Object fill(Object value, List<?> parts) throws IllegalAccessException {
         for (int i = 0; i < fields.size(); i++) {
             Fields.opened(fields.get(i)).set(value, parts.get(i));
         }
         return value;
     }
 
-    private Object buildRecord(List<?> parts) throws ReflectiveOperationException {
+    Object buildRecord(List<?> parts) throws ReflectiveOperationException {
         List<String> names = fields.stream().map(Field::getName).toList();
         RecordComponent[] components = type.getRecordComponents();
         Class<?>[] types = Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
@@ -104,12 +139,16 @@ final class Shape {
     }
 
     /** Without a default constructor, it runs none, as Java's serialization does. */
-    private Object blank() throws ReflectiveOperationException {
+    Object blank() throws ReflectiveOperationException {
         for (Constructor<?> constructor : type.getDeclaredConstructors()) {
             if (constructor.getParameterCount() == 0) {
                 return Fields.opened(constructor).newInstance();
             }
         }
+        return allocate();
+    }
+
+    private Object allocate() throws ReflectiveOperationException {
         Class<?> unsafe = Class.forName("sun.misc.Unsafe");
         return unsafe.getMethod("allocateInstance", Class.class)
                 .invoke(Fields.opened(unsafe.getDeclaredField("theUnsafe")).get(null), type);

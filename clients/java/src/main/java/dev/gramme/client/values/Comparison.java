@@ -26,6 +26,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,15 +41,26 @@ public final class Comparison {
 
     private final Function<Class<?>, List<Field>> fields;
     private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** If present, the only difference that counts is that one of these objects has another class in the copy. */
+    private final @Nullable Predicate<Object> mustKeepClass;
 
-    private Comparison(Function<Class<?>, List<Field>> fields) {
+    private Comparison(Function<Class<?>, List<Field>> fields, @Nullable Predicate<Object> mustKeepClass) {
         this.fields = fields;
+        this.mustKeepClass = mustKeepClass;
     }
 
     /** Describes the first difference, without quoting data: "value.due would come back as null". */
     public static Optional<String> difference(
             @Nullable Object value, @Nullable Object copy, Function<Class<?>, List<Field>> fields) {
-        return Optional.ofNullable(new Comparison(fields).compare(value, copy)).map("value"::concat);
+        return Optional.ofNullable(new Comparison(fields, null).compare(value, copy))
+                .map("value"::concat);
+    }
+
+    /** Describes the first of the selected objects that would come back as another class. */
+    static Optional<String> lostClass(
+            Object value, @Nullable Object copy, Function<Class<?>, List<Field>> fields, Predicate<Object> selected) {
+        return Optional.ofNullable(new Comparison(fields, selected).compare(value, copy))
+                .map("value"::concat);
     }
 
     private @Nullable String compare(@Nullable Object value, @Nullable Object copy) {
@@ -56,7 +68,7 @@ public final class Comparison {
             return null;
         }
         if (value == null || copy == null) {
-            return isEmpty(value) && isEmpty(copy) ? null : comesBackAs(copy);
+            return mustKeepClass != null || (isEmpty(value) && isEmpty(copy)) ? null : comesBackAs(copy);
         }
         if (value instanceof Number one && copy instanceof Number other) {
             return changedUnless(haveSameValue(one, other));
@@ -82,7 +94,9 @@ public final class Comparison {
                     one.getClass() == other.getClass() ? one.equals(other) : one.getTime() == other.getTime());
         }
         if (value.getClass() != copy.getClass()) {
-            return isPlainJson(copy) || (Fields.isOfJdk(value.getClass()) && value.equals(copy))
+            return isPlainJson(copy)
+                            || (Fields.isOfJdk(value.getClass()) && value.equals(copy))
+                            || (mustKeepClass != null && !mustKeepClass.test(value))
                     ? null
                     : comesBackAs(copy);
         }
@@ -142,7 +156,9 @@ public final class Comparison {
 
     private @Nullable String compareInOrder(Collection<?> elements, Collection<?> copies) {
         if (elements.size() != copies.size()) {
-            return " would come back with " + copies.size() + " of " + elements.size() + " elements";
+            return mustKeepClass != null
+                    ? null
+                    : " would come back with " + copies.size() + " of " + elements.size() + " elements";
         }
         Iterator<?> copy = copies.iterator();
         int index = 0;
@@ -223,7 +239,7 @@ public final class Comparison {
                 + (copy == null ? "null" : "a " + copy.getClass().getName());
     }
 
-    private static @Nullable String changedUnless(boolean isSame) {
-        return isSame ? null : " would come back changed";
+    private @Nullable String changedUnless(boolean isSame) {
+        return isSame || mustKeepClass != null ? null : " would come back changed";
     }
 }

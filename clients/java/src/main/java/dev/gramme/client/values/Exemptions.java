@@ -24,16 +24,17 @@ public final class Exemptions {
             "JsonFilter",
             "JsonFormat",
             "JsonIdentityReference",
-            "JsonIgnore",
-            "JsonIgnoreType",
             "JsonIncludeProperties",
             "JsonRawValue",
             "JsonSerialize",
             "JsonView",
             "Transient");
 
+    private static final Set<String> HIDING = Set.of("JsonIgnore", "JsonIgnoreType");
+
     private final ValueMapper mapper;
     private final Map<Class<?>, List<Field>> compared = new ConcurrentHashMap<>();
+    private final Map<Class<?>, List<Field>> hidden = new ConcurrentHashMap<>();
 
     public Exemptions(ValueMapper mapper) {
         this.mapper = mapper;
@@ -48,14 +49,30 @@ public final class Exemptions {
                         .toList());
     }
 
-    private boolean isExempt(Class<?> type, Field field) {
+    /** Returns the fields that the application keeps out of its JSON, and which may therefore hold secrets. */
+    public List<Field> hiddenFields(Class<?> type) {
+        return hidden.computeIfAbsent(
+                type,
+                first -> Fields.of(type).stream()
+                        .filter(field -> isHidden(type, field))
+                        .toList());
+    }
+
+    private boolean isHidden(Class<?> type, Field field) {
         return Modifier.isTransient(field.getModifiers())
+                || field.getType().isAnnotationPresent(JsonIgnoreType.class)
+                || places(type, field).anyMatch(place -> hides(place, field.getName()));
+    }
+
+    private boolean isExempt(Class<?> type, Field field) {
+        return isHidden(type, field)
                 || field.isSynthetic()
                 || field.getName().endsWith("$delegate") // Kotlin's lazy properties
-                || field.getType().isAnnotationPresent(JsonIgnoreType.class)
-                || annotatedTypes(type)
-                        .flatMap(each -> declarations(each, field.getName()))
-                        .anyMatch(place -> exempts(place, field.getName()));
+                || places(type, field).anyMatch(Exemptions::exempts);
+    }
+
+    private Stream<AnnotatedElement> places(Class<?> type, Field field) {
+        return annotatedTypes(type).flatMap(each -> declarations(each, field.getName()));
     }
 
     private Stream<Class<?>> annotatedTypes(Class<?> type) {
@@ -81,17 +98,25 @@ public final class Exemptions {
         return Stream.concat(Stream.of(type), members(type, field).stream());
     }
 
-    private static boolean exempts(AnnotatedElement place, String field) {
+    private static boolean hides(AnnotatedElement place, String field) {
         return Stream.of(place.getAnnotations()).anyMatch(annotation -> {
             if (annotation instanceof JsonProperty property) {
-                return property.access() == JsonProperty.Access.READ_ONLY
-                        || property.access() == JsonProperty.Access.WRITE_ONLY;
+                return property.access() == JsonProperty.Access.WRITE_ONLY;
             }
             if (annotation instanceof JsonIgnoreProperties ignored) {
                 return Stream.of(ignored.value())
                         .anyMatch(name -> !(place instanceof Class)
                                 || name.equals(field)
                                 || name.replace("_", "").equalsIgnoreCase(field));
+            }
+            return HIDING.contains(annotation.annotationType().getSimpleName());
+        });
+    }
+
+    private static boolean exempts(AnnotatedElement place) {
+        return Stream.of(place.getAnnotations()).anyMatch(annotation -> {
+            if (annotation instanceof JsonProperty property) {
+                return property.access() == JsonProperty.Access.READ_ONLY;
             }
             Class<?> type = annotation.annotationType();
             return ANNOTATIONS.contains(type.getSimpleName())

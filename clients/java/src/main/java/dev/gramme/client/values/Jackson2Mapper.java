@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.StringWriter;
 import java.lang.reflect.Type;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +29,19 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts a mapper of Jackson 2. It works with a copy that keeps the offsets and zones of times. */
+/**
+ * Adapts a mapper of Jackson 2 without changing it. It works with a copy that follows the original's settings, and that
+ * keeps the offsets and zones of times unless the original has a time zone.
+ */
 public final class Jackson2Mapper implements ValueMapper {
-    private final ObjectMapper mapper;
+    private final ObjectMapper original;
+    private volatile @Nullable Copy latest;
+
+    /** @param settings the parts of the original that Jackson replaces when it is configured */
+    private record Copy(List<?> settings, ObjectMapper mapper) {}
 
     public Jackson2Mapper(ObjectMapper original) {
-        mapper = adjusted(original);
+        this.original = original;
     }
 
     /** It writes dates in ISO 8601, which indexes can sort, and still reads those that were written as numbers. */
@@ -44,16 +52,38 @@ public final class Jackson2Mapper implements ValueMapper {
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES));
     }
 
-    private static ObjectMapper adjusted(ObjectMapper original) {
+    private ObjectMapper mapper() {
+        List<?> settings = Arrays.asList(
+                original.getSerializationConfig(),
+                original.getSerializerFactory(),
+                original.getSerializerProvider(),
+                original.getDeserializationConfig(),
+                original.getDeserializationContext(),
+                original.getInjectableValues(),
+                original.getFactory().getGeneratorFeatures(),
+                original.getFactory().getParserFeatures());
+        Copy copy = latest;
+        if (copy == null || !copy.settings.equals(settings)) {
+            copy = new Copy(settings, adjusted());
+            latest = copy;
+        }
+        return copy.mapper;
+    }
+
+    private ObjectMapper adjusted() {
         ObjectMapper copy;
         try {
             copy = original.copy();
         } catch (IllegalStateException subclassWithoutCopy) {
             return original;
         }
-        copy.disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                .disable(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE);
+        // This shares what Jackson changes in place, such as mix-ins and subtypes.
+        copy.setConfig(original.getSerializationConfig()).setConfig(original.getDeserializationConfig());
         SimpleModule module = new SimpleModule("gramme").setSerializerModifier(new TreesOfJackson3());
+        if (convertsTimes()) {
+            return copy.registerModule(module);
+        }
+        copy.disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
         // A mapper caches its serializers, so the trial needs a copy of its own.
         if (Zones.areDroppedBy(copy.copy()::writeValueAsString)) {
             module.addSerializer(new ZonedDateTimeSerializer(DateTimeFormatter.ISO_ZONED_DATE_TIME));
@@ -63,12 +93,12 @@ public final class Jackson2Mapper implements ValueMapper {
 
     @Override
     public @Nullable Object read(byte[] json, Type type) throws IOException {
-        return mapper.readValue(json, mapper.constructType(type));
+        return mapper().readValue(json, original.constructType(type));
     }
 
     @Override
     public String write(Object value, Type declared, @Nullable Map<String, Object> sources) throws IOException {
-        ObjectWriter writer = writer(value, mapper.constructType(declared));
+        ObjectWriter writer = writer(value, original.constructType(declared));
         if (sources == null) {
             return writer.writeValueAsString(value);
         }
@@ -85,27 +115,27 @@ public final class Jackson2Mapper implements ValueMapper {
      */
     private ObjectWriter writer(Object value, JavaType type) {
         if (type.isContainerType() || type.isReferenceType()) {
-            return mapper.writer().forType(type);
+            return mapper().writer().forType(type);
         }
         return type.hasGenericTypes()
-                ? mapper.writer()
-                        .forType(mapper.getTypeFactory().constructSpecializedType(type, value.getClass(), true))
-                : mapper.writer();
+                ? mapper().writer()
+                        .forType(original.getTypeFactory().constructSpecializedType(type, value.getClass(), true))
+                : mapper().writer();
     }
 
     @Override
     public String writeField(Type document, String pointer, @Nullable Object value) throws IOException {
-        return mapper.writeValueAsString(new Operand(mapper.constructType(document), pointer, value));
+        return mapper().writeValueAsString(new Operand(original.constructType(document), pointer, value));
     }
 
     @Override
     public Map<String, String> propertyNames(Class<?> bean) {
-        DeserializationConfig config = mapper.getDeserializationConfig();
+        DeserializationConfig config = original.getDeserializationConfig();
         Map<String, String> names = config.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
                 ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER)
                 : new HashMap<>();
         for (BeanPropertyDefinition property :
-                config.introspect(mapper.constructType(bean)).findProperties()) {
+                config.introspect(original.constructType(bean)).findProperties()) {
             names.put(property.getName(), property.getName());
             Optional.ofNullable(property.getPrimaryMember())
                     .map(config.getAnnotationIntrospector()::findPropertyAliases)
@@ -117,7 +147,14 @@ public final class Jackson2Mapper implements ValueMapper {
 
     @Override
     public @Nullable Class<?> mixIn(Class<?> bean) {
-        return mapper.findMixInClassFor(bean);
+        return original.findMixInClassFor(bean);
+    }
+
+    @Override
+    public boolean convertsTimes() {
+        SerializationConfig config = original.getSerializationConfig();
+        return config.hasExplicitTimeZone()
+                && config.isEnabled(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE);
     }
 
     /** Jackson 2 takes such a tree for a bean, and would write its getters instead of its content. */

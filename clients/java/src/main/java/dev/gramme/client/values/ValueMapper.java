@@ -26,4 +26,9 @@ public interface ValueMapper {
     /** Returns the class whose annotations the mapper adds to those of this class, if there is one. */
     @Nullable
     Class<?> mixIn(Class<?> bean);
+
+    /** Whether all times are written in one zone, so that times of the same instant are the same value. */
+    default boolean convertsTimes() {
+        return false;
+    }
 }

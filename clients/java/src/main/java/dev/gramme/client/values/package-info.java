@@ -1,6 +1,6 @@
 /**
- * Converts the application's objects to and from JSON. <b>A value comes back as it was put, or the put is refused:</b>
- * the client reads back each value before it sends it, and {@link Comparison} looks for what was lost.
+ * Converts the application's objects to and from JSON. <b>A value comes back as its class, or the put is refused:</b>
+ * {@link ReadBack} reads each value before it is sent, and {@link Comparison} looks for what was lost.
  *
  * <p>Only {@link ValueMapper} is an API. The other public types are for Gramme's own libraries.
  */
