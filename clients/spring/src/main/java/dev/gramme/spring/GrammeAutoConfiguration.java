@@ -8,19 +8,26 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
+import org.springframework.session.ReactiveSessionRepository;
+import org.springframework.session.SessionRepository;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -32,15 +39,22 @@ public final class GrammeAutoConfiguration {
     @ConditionalOnMissingBean
     Gramme gramme(
             GrammeProperties properties,
+            ObjectProvider<GrammeConnectionDetails> connections,
             ObjectProvider<JsonMapper> mapper,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<GrammeCustomizer> customizers) {
-        Gramme.Builder builder =
-                builder(properties, bundles).valueMapper(new Jackson3Mapper(mapper.getIfAvailable(JsonMapper::shared)));
+        GrammeConnectionDetails connection = connections.getIfAvailable();
+        Gramme.Builder builder = connection == null ? builder(properties, bundles) : builder(connection);
+        builder.timeout(properties.timeout())
+                .strict(properties.strict())
+                .discovery(properties.discovery())
+                .hedging(properties.hedging())
+                .local(properties.local())
+                .valueMapper(new Jackson3Mapper(mapper.getIfAvailable(JsonMapper::shared)));
         customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
         Gramme gramme = builder.connect();
         try {
-            properties.buckets().forEach((bucket, json) -> gramme.ensure(bucket, parse(bucket, json)));
+            properties.buckets().forEach((bucket, json) -> gramme.declare(bucket, parse(bucket, json)));
         } catch (RuntimeException e) {
             gramme.close();
             throw e;
@@ -54,17 +68,20 @@ public final class GrammeAutoConfiguration {
         return gramme.async();
     }
 
+    private static Gramme.Builder builder(GrammeConnectionDetails connection) {
+        Gramme.Builder builder = Gramme.builder(connection.getUrls().toArray(String[]::new));
+        Optional.ofNullable(connection.getKey()).ifPresent(builder::key);
+        Optional.ofNullable(connection.getSslBundle())
+                .ifPresent(bundle -> builder.sslContext(bundle.createSslContext()));
+        return builder;
+    }
+
     private static Gramme.Builder builder(GrammeProperties properties, ObjectProvider<SslBundles> bundles) {
         if (properties.urls().isEmpty()) {
             throw new IllegalArgumentException("The Gramme client has no nodes. Set gramme.urls to their URLs");
         }
         Gramme.Builder builder = Gramme.builder(properties.urls().toArray(String[]::new))
-                .remote(properties.remoteUrls().toArray(String[]::new))
-                .timeout(properties.timeout())
-                .strict(properties.strict())
-                .discovery(properties.discovery())
-                .hedging(properties.hedging())
-                .local(properties.local());
+                .remote(properties.remoteUrls().toArray(String[]::new));
         if (!properties.key().isEmpty()) {
             builder.key(Secrets.resolve("gramme.key", properties.key()));
         }
@@ -122,6 +139,25 @@ public final class GrammeAutoConfiguration {
                         .tags("operation", operation, "bucket", bucket, "outcome", CallListener.outcome(failure))
                         .register(registry));
             }));
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(SessionRepository.class)
+    @ConditionalOnWebApplication
+    @ConditionalOnBooleanProperty(name = "gramme.session.enabled", matchIfMissing = true)
+    static class SessionCheck {
+        @Bean
+        SmartInitializingSingleton grammeSessionCheck(ApplicationContext context) {
+            return () -> {
+                if (context.getBeanNamesForType(SessionRepository.class).length == 0
+                        && context.getBeanNamesForType(ReactiveSessionRepository.class).length == 0) {
+                    System.getLogger(Gramme.class.getName())
+                            .log(
+                                    System.Logger.Level.WARNING,
+                                    "Sessions stay in this instance's memory. Gramme stores them only for a servlet application with spring-boot-session");
+                }
+            };
         }
     }
 }

@@ -7,18 +7,31 @@ import dev.gramme.client.Gramme;
 import dev.gramme.client.RequestFailedException;
 import dev.gramme.spring.session.AttributeCodec;
 import dev.gramme.spring.session.GrammeSession;
+import dev.gramme.spring.session.GrammeSessionAutoConfiguration;
 import dev.gramme.spring.session.GrammeSessionRepository;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.core.serializer.DefaultDeserializer;
 import org.springframework.core.serializer.DefaultSerializer;
 import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.FlushMode;
+import org.springframework.session.SaveMode;
 import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.config.SessionRepositoryCustomizer;
 
 class SessionsTest {
     private static final Gramme GRAMME = Gramme.connect(DevelopmentNode.URL);
@@ -114,5 +127,73 @@ class SessionsTest {
 
         assertThat(Stream.of(id, "", "..", "a/\0?", "x".repeat(5_000)).map(SESSIONS::findById))
                 .containsOnlyNulls();
+    }
+
+    private static WebApplicationContextRunner application() {
+        return new WebApplicationContextRunner()
+                .withConfiguration(
+                        AutoConfigurations.of(GrammeAutoConfiguration.class, GrammeSessionAutoConfiguration.class))
+                .withPropertyValues("gramme.urls=" + DevelopmentNode.URL, "gramme.session.bucket=sessions");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void a_session_whose_class_has_changed_is_no_session(boolean isMissing) {
+        AttributeCodec changed = new AttributeCodec(new DefaultSerializer(), in -> {
+            if (isMissing) {
+                throw new NoClassDefFoundError("shop/Cart");
+            }
+            throw new ClassCastException("cannot assign a String to a List");
+        });
+        application()
+                .withBean(AttributeCodec.class, () -> changed)
+                .run(context -> assertThat(
+                                context.getBean(GrammeSessionRepository.class).findById(id))
+                        .isNull());
+    }
+
+    @Test
+    void sessions_need_no_class_that_the_first_spring_boot_4_lacks() {
+        application()
+                .withClassLoader(
+                        new FilteredClassLoader("org.springframework.boot.session.autoconfigure.SessionTimeout"))
+                .withPropertyValues("server.servlet.session.timeout=90")
+                .run(context -> assertThat(context.getBean(GrammeSessionRepository.class)
+                                .createSession()
+                                .getMaxInactiveInterval())
+                        .hasSeconds(90));
+    }
+
+    @Test
+    void an_application_starts_while_no_node_answers() throws IOException {
+        try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            application()
+                    .withPropertyValues(
+                            "gramme.urls=http://127.0.0.1:" + silent.getLocalPort(),
+                            "gramme.timeout=50ms",
+                            "gramme.buckets.b={\"records\":true}")
+                    .run(context -> assertThat(context).hasSingleBean(GrammeSessionRepository.class));
+        }
+    }
+
+    static class Eager implements SessionRepositoryCustomizer<GrammeSessionRepository> {
+        @Override
+        public void customize(GrammeSessionRepository repository) {
+            repository.setFlushMode(FlushMode.IMMEDIATE);
+            repository.setSaveMode(SaveMode.ON_GET_ATTRIBUTE);
+        }
+    }
+
+    @Test
+    void a_customizer_has_attributes_saved_at_once_and_after_a_change_in_place() {
+        application().withBean(Eager.class).run(context -> {
+            GrammeSessionRepository eager = context.getBean(GrammeSessionRepository.class);
+            eager.findById(id).setAttribute("cart", new ArrayList<String>());
+            GrammeSession next = eager.findById(id);
+            next.<List<String>>getAttribute("cart").add("tea");
+            eager.save(next);
+
+            assertThat(SESSIONS.findById(id).<List<String>>getAttribute("cart")).containsExactly("tea");
+        });
     }
 }

@@ -15,6 +15,8 @@ import dev.gramme.spring.cache.GrammeCacheAutoConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.URI;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
@@ -32,9 +34,13 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.jackson.autoconfigure.JacksonAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.testcontainers.service.connection.ServiceConnection;
+import org.springframework.boot.testcontainers.service.connection.ServiceConnectionAutoConfiguration;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.annotation.Bean;
+import org.testcontainers.containers.Container;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -200,5 +206,38 @@ class StarterTest {
 
         assertThat(new Jackson3Mapper(JsonMapper.shared()).write(new Animal[] {new Dog("Rex")}, Animal[].class, null))
                 .isEqualTo("[{\"name\":\"Rex\"}]");
+    }
+
+    /** Stands for a container, so that the test needs no Docker. */
+    static class Containers {
+        @Bean
+        @ServiceConnection(name = "gramme")
+        Container<?> node() {
+            return (Container<?>) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {Container.class},
+                    (proxy, method, arguments) -> switch (method.getName()) {
+                        case "getHost", "toString" -> "127.0.0.1";
+                        case "getMappedPort" ->
+                            arguments[0].equals(8080)
+                                    ? URI.create(DevelopmentNode.URL).getPort()
+                                    : null;
+                        case "hashCode" -> 0;
+                        case "equals" -> proxy == arguments[0];
+                        default -> throw new UnsupportedOperationException(method.getName());
+                    });
+        }
+    }
+
+    @Test
+    void a_service_connection_replaces_the_settings_for_production() {
+        application
+                .withConfiguration(AutoConfigurations.of(ServiceConnectionAutoConfiguration.class))
+                .withUserConfiguration(Containers.class)
+                .withPropertyValues("gramme.urls=", "gramme.key=/not/mounted")
+                .run(context -> assertThat(context.getBean(Gramme.class)
+                                .bucket("none", String.class)
+                                .get("k"))
+                        .isEmpty());
     }
 }

@@ -51,7 +51,7 @@ final class GrammeCache implements Cache {
 
     @Override
     public <T> @Nullable T get(Object key, Callable<T> method) {
-        return (T) await(cache.get(key, () -> run(key, method), true)).value();
+        return (T) await(cache.getOnThisThread(key, () -> run(key, method))).value();
     }
 
     private static <T> CompletableFuture<T> run(Object key, Callable<T> method) {
@@ -81,6 +81,11 @@ final class GrammeCache implements Cache {
     }
 
     @Override
+    public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
+        return wrap(await(cache.putIfAbsent(key, value)));
+    }
+
+    @Override
     public void evict(Object key) {
         await(cache.invalidate(key));
     }
@@ -98,6 +103,9 @@ final class GrammeCache implements Cache {
         try {
             return result.join();
         } catch (CompletionException e) {
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
             throw e.getCause() instanceof RuntimeException cause ? cause : e;
         }
     }

@@ -1,22 +1,21 @@
 package dev.gramme.spring.cache;
 
 import dev.gramme.client.Gramme;
-import dev.gramme.client.cache.TrustedClasses;
 import dev.gramme.spring.GrammeAutoConfiguration;
-import dev.gramme.spring.GrammeProperties;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
+import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizers;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.ClassUtils;
 
 /** Keeps caches in Gramme if the application enables caching, and has chosen no other provider. */
 @AutoConfiguration(
@@ -28,12 +27,23 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnProperty(name = "spring.cache.type", havingValue = "gramme", matchIfMissing = true)
 public final class GrammeCacheAutoConfiguration {
     @Bean
-    GrammeCacheManager cacheManager(Gramme gramme, GrammeProperties properties, ConfigurableListableBeanFactory beans) {
-        List<String> packages = new ArrayList<>(properties.cache().trustedPackages());
-        if (AutoConfigurationPackages.has(beans)) {
-            packages.addAll(AutoConfigurationPackages.get(beans));
+    GrammeCacheManager cacheManager(Gramme gramme, ApplicationContext context) {
+        GrammeCacheManager manager = new GrammeCacheManager(gramme, context);
+        if (ClassUtils.isPresent(
+                "org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer", context.getClassLoader())) {
+            Customizers.apply(manager, context);
         }
-        ClassLoader loader = Objects.requireNonNull(beans.getBeanClassLoader());
-        return new GrammeCacheManager(gramme, properties, new TrustedClasses(loader, packages));
+        return manager;
+    }
+
+    /** Loaded only if the application has spring-boot-cache. */
+    private static final class Customizers {
+        static void apply(GrammeCacheManager manager, ApplicationContext context) {
+            List<CacheManagerCustomizer<?>> all = new ArrayList<>();
+            context.getBeanProvider(CacheManagerCustomizer.class)
+                    .orderedStream()
+                    .forEach(all::add);
+            new CacheManagerCustomizers(all).customize(manager);
+        }
     }
 }

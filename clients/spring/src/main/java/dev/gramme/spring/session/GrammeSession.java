@@ -4,20 +4,29 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.session.MapSession;
+import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
 
 /** One request's copy of a session, which knows what the request has changed. Not thread-safe. */
 public final class GrammeSession implements Session {
     private final MapSession state;
+    private final SaveMode saveMode;
+    private final Consumer<GrammeSession> afterChange;
+    /** The request may change these in place, also after a save. */
+    private final Set<String> readAttributes = new HashSet<>();
+
     private final Set<String> changedAttributes = new HashSet<>();
     private @Nullable Saved saved;
 
     /** The session as it was read or last saved. Its document is kept at least until {@code keptUntil}. */
     record Saved(String id, Instant accessed, Duration maxInactive, Instant keptUntil) {}
 
-    GrammeSession(MapSession state) {
+    GrammeSession(MapSession state, SaveMode saveMode, Consumer<GrammeSession> afterChange) {
+        this.saveMode = saveMode;
+        this.afterChange = afterChange;
         this.state = state;
     }
 
@@ -33,7 +42,9 @@ public final class GrammeSession implements Session {
     }
 
     Set<String> changedAttributes() {
-        return Set.copyOf(changedAttributes);
+        Set<String> all = new HashSet<>(changedAttributes);
+        all.addAll(saveMode == SaveMode.ALWAYS ? getAttributeNames() : readAttributes);
+        return all;
     }
 
     @Override
@@ -73,7 +84,11 @@ public final class GrammeSession implements Session {
 
     @Override
     public <T> @Nullable T getAttribute(String name) {
-        return state.getAttribute(name);
+        T value = state.getAttribute(name);
+        if (value != null && saveMode == SaveMode.ON_GET_ATTRIBUTE) {
+            readAttributes.add(name);
+        }
+        return value;
     }
 
     @Override
@@ -84,6 +99,7 @@ public final class GrammeSession implements Session {
             state.setAttribute(name, value);
         }
         changedAttributes.add(name);
+        afterChange.accept(this);
     }
 
     @Override
@@ -94,10 +110,12 @@ public final class GrammeSession implements Session {
     @Override
     public void setLastAccessedTime(Instant time) {
         state.setLastAccessedTime(time);
+        afterChange.accept(this);
     }
 
     @Override
     public void setMaxInactiveInterval(Duration interval) {
         state.setMaxInactiveInterval(interval);
+        afterChange.accept(this);
     }
 }

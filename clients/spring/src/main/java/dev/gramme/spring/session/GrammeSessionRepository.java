@@ -22,7 +22,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.session.FindByIndexNameSessionRepository;
+import org.springframework.session.FlushMode;
 import org.springframework.session.MapSession;
+import org.springframework.session.SaveMode;
 import org.springframework.session.Session;
 import org.springframework.session.SessionIdGenerator;
 
@@ -37,25 +39,51 @@ public class GrammeSessionRepository implements FindByIndexNameSessionRepository
     private static final Duration LONGEST = Duration.ofDays(3_600);
 
     private final Bucket<String> bucket;
-    private final Duration maxInactive;
-    private final SessionIdGenerator ids;
+    private volatile Duration maxInactive;
+    private volatile SessionIdGenerator ids;
+    private volatile FlushMode flushMode = FlushMode.ON_SAVE;
+    private volatile SaveMode saveMode = SaveMode.ON_SET_ATTRIBUTE;
     private final SessionDocuments documents;
 
-    /** Makes the bucket strong and gives it an index, unless that has been done. */
+    /** Makes the bucket strong and gives it an index, unless that has been done. The cluster may be down. */
     public GrammeSessionRepository(
             Gramme gramme, String bucket, Duration maxInactive, SessionIdGenerator ids, AttributeCodec codec) {
-        gramme.ensure(bucket, Map.of("consistency", "strong", "indexes", Map.of(INDEX, List.of(PRINCIPAL))));
+        gramme.declare(bucket, Map.of("consistency", "strong", "indexes", Map.of(INDEX, List.of(PRINCIPAL))));
         this.bucket = gramme.bucket(bucket, String.class);
         this.maxInactive = maxInactive;
         this.ids = ids;
         this.documents = new SessionDocuments(codec);
     }
 
+    public void setDefaultMaxInactiveInterval(Duration interval) {
+        maxInactive = interval;
+    }
+
+    public void setSessionIdGenerator(SessionIdGenerator generator) {
+        ids = generator;
+    }
+
+    public void setFlushMode(FlushMode mode) {
+        flushMode = mode;
+    }
+
+    public void setSaveMode(SaveMode mode) {
+        saveMode = mode;
+    }
+
     @Override
     public GrammeSession createSession() {
         MapSession state = new MapSession(ids);
         state.setMaxInactiveInterval(maxInactive);
-        return new GrammeSession(state);
+        GrammeSession session = new GrammeSession(state, saveMode, this::flushIfImmediate);
+        flushIfImmediate(session);
+        return session;
+    }
+
+    private void flushIfImmediate(GrammeSession session) {
+        if (flushMode == FlushMode.IMMEDIATE) {
+            save(session);
+        }
     }
 
     /** Does nothing if the session has been deleted, or another request has changed its id. */
@@ -129,11 +157,12 @@ public class GrammeSessionRepository implements FindByIndexNameSessionRepository
                     .filter(state -> !state.isExpired())
                     .map(state -> {
                         state.setSessionIdGenerator(ids);
-                        GrammeSession session = new GrammeSession(state);
+                        GrammeSession session = new GrammeSession(state, saveMode, this::flushIfImmediate);
                         session.markSaved(stored.expires().orElse(Instant.MAX));
                         return session;
                     });
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException | LinkageError e) {
+            // A changed class fails in many ways: a field of another type, for example, with a ClassCastException.
             LOG.log(System.Logger.Level.WARNING, "A user gets a new session, because an attribute can't be read: " + e);
             return Optional.empty();
         }

@@ -13,6 +13,7 @@ import io.quarkus.deployment.builditem.nativeimage.ReflectiveClassBuildItem;
 import io.quarkus.deployment.builditem.nativeimage.ReflectiveHierarchyBuildItem;
 import io.smallrye.mutiny.Uni;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -42,10 +43,14 @@ class CacheProcessor {
             BuildProducer<ReflectiveClassBuildItem> classes,
             BuildProducer<ReflectiveHierarchyBuildItem> hierarchies) {
         Map<String, Set<String>> found = new HashMap<>();
+        Set<String> withLockTimeout = new HashSet<>();
         for (AnnotationInstance annotation : index.getIndex().getAnnotations(CacheResult.class)) {
             String cache = annotation.value("cacheName").asString();
             if (annotation.target().kind() != AnnotationTarget.Kind.METHOD || !isInGramme(cache, config)) {
                 continue;
+            }
+            if (annotation.value("lockTimeout") != null) {
+                withLockTimeout.add(cache);
             }
             MethodInfo method = annotation.target().asMethod();
             Type value = valueType(method.returnType());
@@ -55,7 +60,7 @@ class CacheProcessor {
         }
         Map<String, String> returnTypes = new TreeMap<>();
         found.forEach((cache, types) -> returnTypes.put(cache, String.join("|", types)));
-        return new CacheManagerInfoBuildItem(recorder.backend(returnTypes));
+        return new CacheManagerInfoBuildItem(recorder.backend(returnTypes, withLockTimeout));
     }
 
     private static boolean isInGramme(String cache, CacheBuildConfig config) {

@@ -38,6 +38,9 @@ class CacheTest {
             .withApplicationRoot(jar -> jar.addClasses(Price.class, Prices.class))
             .overrideConfigKey("quarkus.cache.type", "gramme")
             .overrideConfigKey("quarkus.gramme.urls", "${CLUSTER_THAT_IS_NOT_SET:}")
+            .overrideRuntimeConfigKey("quarkus.gramme.caches.found.share-hidden-fields", "true")
+            .overrideRuntimeConfigKey("quarkus.gramme.caches.found.bucket", "cache-prices")
+            .overrideRuntimeConfigKey("quarkus.gramme.clients.down.buckets.b", "{}")
             .overrideRuntimeConfigKey("quarkus.gramme.caches.slow.bucket", "cache-prices")
             .overrideRuntimeConfigKey("quarkus.gramme.caches.unreachable.client", "down")
             .overrideRuntimeConfigKey("quarkus.gramme.clients.down.urls", "http://127.0.0.1:" + closedPort())
@@ -184,6 +187,24 @@ class CacheTest {
                 .isInstanceOf(io.smallrye.mutiny.TimeoutException.class);
 
         assertThat(slow("hung", 2)).isEqualTo(2);
+    }
+
+    @Test
+    void an_ignored_field_reaches_the_cluster_only_on_request() throws IOException {
+        prices.of("secret");
+        prices.find();
+
+        assertThat(entries.get("prices::secret").orElseThrow()).doesNotContain("call");
+        assertThat(entries.get("found:").orElseThrow()).contains("call");
+    }
+
+    @Test
+    void a_method_may_call_another_that_caches_the_same_key() {
+        Uni<Long> outer = slow.getAsync(
+                "nested",
+                key -> prices.slow(key, CompletableFuture.completedFuture(1L)).map(inner -> inner + 1));
+
+        assertThat(outer.await().atMost(SOON)).isEqualTo(2);
     }
 
     private long slow(String product, long result) {

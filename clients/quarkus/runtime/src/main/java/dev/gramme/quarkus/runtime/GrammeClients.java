@@ -77,7 +77,7 @@ public class GrammeClients {
     private void ensureBuckets(String client) {
         configOf(client).buckets().forEach((bucket, json) -> {
             try {
-                get(client).ensure(bucket, mapper.readerForMapOf(Object.class).readValue(json));
+                get(client).declare(bucket, mapper.readerForMapOf(Object.class).readValue(json));
             } catch (JsonProcessingException e) {
                 throw new ConfigurationException(
                         property(client, "buckets." + bucket)

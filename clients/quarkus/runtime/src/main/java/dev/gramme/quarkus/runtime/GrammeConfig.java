@@ -83,5 +83,9 @@ public interface GrammeConfig {
 
         /** The type of the values: by default the return type of the cached methods. */
         Optional<String> valueType();
+
+        /** Whether results with transient or ignored fields are stored in the cluster, instead of in each instance. */
+        @WithDefault("false")
+        boolean shareHiddenFields();
     }
 }

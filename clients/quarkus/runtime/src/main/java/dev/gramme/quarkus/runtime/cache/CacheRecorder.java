@@ -1,9 +1,12 @@
 package dev.gramme.quarkus.runtime.cache;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gramme.client.Gramme;
 import dev.gramme.client.cache.Outage;
 import dev.gramme.client.cache.SharedCache;
 import dev.gramme.client.cache.TrustedClasses;
+import dev.gramme.client.values.Exemptions;
+import dev.gramme.client.values.Jackson2Mapper;
 import dev.gramme.quarkus.runtime.GrammeClients;
 import dev.gramme.quarkus.runtime.GrammeConfig;
 import io.quarkus.arc.Arc;
@@ -37,8 +40,13 @@ public class CacheRecorder {
         this.config = config;
     }
 
-    /** @param returnTypes for each cache, those of its methods */
-    public CacheManagerInfo backend(Map<String, String> returnTypes) {
+    /**
+     * Returns the provider of the caches.
+     *
+     * @param returnTypes for each cache, those of its methods
+     * @param withLockTimeout the caches that have a method with a {@code lockTimeout}
+     */
+    public CacheManagerInfo backend(Map<String, String> returnTypes, Set<String> withLockTimeout) {
         return new CacheManagerInfo() {
             @Override
             public boolean supports(CacheManagerInfo.Context context) {
@@ -47,29 +55,33 @@ public class CacheRecorder {
 
             @Override
             public Supplier<CacheManager> get(CacheManagerInfo.Context context) {
-                return () -> caches(context.cacheNames(), returnTypes);
+                return () -> caches(context.cacheNames(), returnTypes, withLockTimeout);
             }
         };
     }
 
-    private CacheManager caches(Set<String> names, Map<String, String> returnTypes) {
+    private CacheManager caches(Set<String> names, Map<String, String> returnTypes, Set<String> withLockTimeout) {
         Map<String, GrammeConfig.CacheConfig> configured = config.getValue().caches();
         configured.keySet().stream()
                 .filter(name -> !names.contains(name))
                 .forEach(name -> LOG.warnf(
                         "quarkus.gramme.caches.%s has no effect: the caches of type gramme are %s", name, names));
         TrustedClasses classes = new TrustedClasses(Thread.currentThread().getContextClassLoader(), List.of());
+        Exemptions exemptions = new Exemptions(
+                new Jackson2Mapper(Arc.container().instance(ObjectMapper.class).get()));
         Map<Gramme, Outage> outages = new HashMap<>();
         Map<String, Cache> caches = new HashMap<>();
         for (String name : names) {
             GrammeConfig.CacheConfig own = Objects.requireNonNull(configured.get(name));
             Gramme gramme = Arc.container().instance(GrammeClients.class).get().get(own.client());
             SharedCache.Settings settings = settings(name, own, returnTypes.getOrDefault(name, ""));
-            caches.put(
-                    name,
-                    new GrammeCache(
-                            name,
-                            new SharedCache(gramme, outages.computeIfAbsent(gramme, Outage::new), classes, settings)));
+            SharedCache cache = new SharedCache(
+                    gramme,
+                    outages.computeIfAbsent(gramme, Outage::new),
+                    classes,
+                    settings,
+                    own.shareHiddenFields() ? type -> List.of() : exemptions::hiddenFields);
+            caches.put(name, new GrammeCache(name, cache, withLockTimeout.contains(name)));
         }
         return new CacheManagerImpl(caches);
     }

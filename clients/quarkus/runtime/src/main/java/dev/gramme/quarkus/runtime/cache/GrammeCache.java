@@ -5,18 +5,30 @@ import dev.gramme.quarkus.runtime.CallerContext;
 import io.quarkus.cache.CompositeCacheKey;
 import io.quarkus.cache.DefaultCacheKey;
 import io.quarkus.cache.runtime.AbstractCache;
+import io.smallrye.mutiny.Context;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.infrastructure.Infrastructure;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Adapts a {@link SharedCache} to Quarkus, and chooses the thread on which a cached method runs. */
 final class GrammeCache extends AbstractCache {
+    /** In Mutiny's context, the caches and keys whose methods enclose a subscription. */
+    private static final String RUNNING = GrammeCache.class.getName();
+
     private final String name;
     private final SharedCache cache;
+    /** Quarkus starts that timeout after it has subscribed, so the subscription must not wait for another caller. */
+    private final boolean hasLockTimeout;
 
-    GrammeCache(String name, SharedCache cache) {
+    GrammeCache(String name, SharedCache cache, boolean hasLockTimeout) {
+        this.hasLockTimeout = hasLockTimeout;
         this.name = name;
         this.cache = cache;
     }
@@ -52,8 +64,18 @@ final class GrammeCache extends AbstractCache {
     @SuppressWarnings("unchecked") // A hit has the class of the method's result.
     private <V> Uni<V> lookUp(Object key, Uni<V> method, boolean blocks) {
         Uni<V> run = blocks ? method : method.runSubscriptionOn(CallerContext.current());
-        return (Uni<V>) CallerContext.uni(() -> cache.get(arguments(key), run::subscribeAsCompletionStage, blocks))
-                .map(result -> result.value());
+        Object arguments = arguments(key);
+        return Uni.createFrom().context(context -> {
+            Set<Object> running = new HashSet<>(context.<Set<Object>>getOrElse(RUNNING, Set::of));
+            if (!running.add(List.of(name, key))) {
+                return run;
+            }
+            Supplier<CompletionStage<V>> start = () -> run.subscribeAsCompletionStage(Context.of(RUNNING, running));
+            return (Uni<V>) CallerContext.uni(() -> blocks && !hasLockTimeout
+                            ? cache.getOnThisThread(arguments, start)
+                            : cache.get(arguments, start, blocks))
+                    .map(result -> result.value());
+        });
     }
 
     @Override
