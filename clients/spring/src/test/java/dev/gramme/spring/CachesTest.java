@@ -83,7 +83,7 @@ class CachesTest {
                 .withInitializer(context -> context.getEnvironment()
                         .getPropertySources()
                         .addFirst(new SystemEnvironmentPropertySource(
-                                "test-systemEnvironment", Map.of("GRAMME_CACHES_" + variable, "3d"))))
+                                "systemEnvironment", Map.of("GRAMME_CACHES_" + variable, "3d"))))
                 .run(context -> {
                     cache(context, name).put("k", 1);
                     assertLivesForDays(context, name);

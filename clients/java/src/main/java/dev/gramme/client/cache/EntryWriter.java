@@ -87,7 +87,9 @@ final class EntryWriter {
             write(part, depth + 1);
         }
         out.writeEndArray();
-        ancestors.remove(value, depth);
+        if (ancestor == null) {
+            ancestors.remove(value);
+        }
     }
 
     private record Composite(String type, List<?> parts) {}

@@ -8,7 +8,6 @@ import dev.gramme.spring.GrammeProperties;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +44,7 @@ public class GrammeCacheManager extends AbstractTransactionSupportingCacheManage
         GrammeProperties properties = context.getBeanProvider(GrammeProperties.class)
                 .getIfAvailable(() -> binder.bindOrCreate("gramme", GrammeProperties.class));
         List<String> packages = new ArrayList<>(properties.cache().trustedPackages());
-        Collections.addAll(packages, "org.springframework.security.core", "org.springframework.data.domain");
+        packages.add("org.springframework.security.core");
         if (AutoConfigurationPackages.has(context)) {
             packages.addAll(AutoConfigurationPackages.get(context));
         }
