@@ -4,6 +4,7 @@ import dev.gramme.api.backup.LastBackup;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.storage.directory.AtomicFile;
+import dev.gramme.storage.directory.DataDirectory;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -28,7 +29,7 @@ final class BackupAge {
     private volatile @Nullable Report report;
 
     BackupAge(Path dataDirectory, Vertx vertx) {
-        this.file = dataDirectory.resolve("last-backup");
+        this.file = dataDirectory.resolve(DataDirectory.LAST_BACKUP);
         this.vertx = vertx;
         try {
             String[] fields = Files.readString(file).strip().split(" ", -1);

@@ -21,6 +21,8 @@ import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.runtime.vitals.Absence;
+import dev.gramme.storage.directory.ClonedDirectory;
+import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.transport.HostAndPort;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;
@@ -103,8 +105,10 @@ public class GrammeNode implements LocalNode {
         long beganNanos = System.nanoTime();
         recentLog.install();
         String http = httpAddress();
-        RunningNode started = RunningNode.start(
-                ServerSettings.of(config, http), http, certificates, vertx, metrics, loadMeters, this::stopBecause);
+        ServerSettings settings = ServerSettings.of(config, http);
+        config.get(Settings.CLONE_OF).ifPresent(original -> adoptClone(settings, original));
+        RunningNode started =
+                RunningNode.start(settings, http, certificates, vertx, metrics, loadMeters, this::stopBecause);
         started.parts.reports.provide(
                 LocalDetails.TOPIC,
                 () -> LocalDetails.of(
@@ -134,6 +138,17 @@ public class GrammeNode implements LocalNode {
                 () -> doctor.get().examine());
         recorder.start();
         history = recorder;
+    }
+
+    private static void adoptClone(ServerSettings settings, String original) {
+        try {
+            if (ClonedDirectory.adopt(settings.storage(), original)) {
+                LOG.infof(
+                        "the data directory, a copy from cluster %s, now belongs to %s", original, settings.cluster());
+            }
+        } catch (DataDirectoryException e) {
+            throw new StartRefusedException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** Waits until the started node takes requests. Returns false if it stops before that. */

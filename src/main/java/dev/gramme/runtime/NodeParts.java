@@ -252,6 +252,9 @@ final class NodeParts {
     void start(Supplier<NodeFacts> facts, Runnable onStorageChange) {
         peerBridge.setPeers(
                 new ControlEffect.PublishPeers(settings.initialMembership().bridges()));
+        storage.checkpointAfterRebuild(
+                partition -> control.view().topology().settled().owns(settings.self(), partition)
+                        && antiEntropy.partitionsIncomplete() == 0);
         loops.start();
         control.start();
         seeds.start(environment.stopOnFailureOf("looking up the seeds"));

@@ -171,7 +171,8 @@ record ServerSettings(
                 loops,
                 Timings.CONNECTED.withZoneRoundTrip(zoneRoundTripMillis),
                 initialMembership.firstRing(),
-                initialMembership.bridges());
+                initialMembership.bridges(),
+                initialMembership.isListedHere());
     }
 
     /**

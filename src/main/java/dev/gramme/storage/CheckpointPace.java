@@ -27,6 +27,7 @@ final class CheckpointPace {
     private final FilePause pause;
     private final AtomicInteger waitingThreads = new AtomicInteger();
     private volatile boolean stopping;
+    private volatile boolean isUrgent;
 
     CheckpointPace(StorageSettings settings, Cells unflushed, LogWriter log, SpaceMonitor space) {
         this.settings = settings;
@@ -38,6 +39,11 @@ final class CheckpointPace {
 
     void setBudget(BackgroundBudget given) {
         pause.setBudget(given);
+    }
+
+    /** Suspends all pauses, or resumes them. */
+    void setUrgent(boolean urgent) {
+        isUrgent = urgent;
     }
 
     /** Ends all pauses, for a shutdown. */
@@ -86,7 +92,7 @@ final class CheckpointPace {
     }
 
     private boolean mayRest() {
-        return !stopping && !settings.mustHurry(waitingBytes());
+        return !stopping && !isUrgent && !settings.mustHurry(waitingBytes());
     }
 
     private long waitingBytes() {

@@ -115,6 +115,12 @@ public final class Checkpointer implements Runnable {
         wake();
     }
 
+    /** Requests a checkpoint that makes no pauses. */
+    void requestUrgently() {
+        request();
+        pace.setUrgent(true);
+    }
+
     /** Notes that states of this total size are being logged as deltas. */
     void deltasLogged(long stateBytes) {
         if (rebuiltBytes.addAndGet(stateBytes) > MAX_REBUILT_BYTES) {
@@ -268,6 +274,9 @@ public final class Checkpointer implements Runnable {
             shrunkBytesAtFlush = stores.states().updater().shrunkBytes();
         }
         boolean complete = checkpoint.run(everything, paced);
+        if (!requested) {
+            pace.setUrgent(false);
+        }
         if (complete) {
             checkpoints++;
         }

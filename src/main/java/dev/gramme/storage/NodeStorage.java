@@ -23,6 +23,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -194,6 +195,19 @@ public final class NodeStorage implements AutoCloseable {
      */
     public void onStatusChange(Runnable listener) {
         listeners.add(listener);
+    }
+
+    /**
+     * Runs a checkpoint as soon as a rebuild ends, because until then a crash makes its partitions incomplete again.
+     *
+     * @param isLast tells whether the partition that has just become complete was the last one
+     */
+    public void checkpointAfterRebuild(IntPredicate isLast) {
+        incompletePartitions().onComplete(partition -> {
+            if (isLast.test(partition)) {
+                engine.checkpointer.requestUrgently();
+            }
+        });
     }
 
     /** Lets checkpoints and merges give way to clients, from now on. */

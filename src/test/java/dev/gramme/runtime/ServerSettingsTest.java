@@ -43,6 +43,20 @@ class ServerSettingsTest {
     }
 
     @Test
+    void the_list_of_members_is_current_unless_the_node_advertises_another_address() {
+        String list = "n1=a:7800,n2=b:7800";
+        assertThat(settings("members", list).controlSettings().isListedHere()).isTrue();
+        assertThat(settings("members", list, "advertise", "a:7800")
+                        .controlSettings()
+                        .isListedHere())
+                .isTrue();
+        assertThat(settings("members", list, "advertise", "c:7800")
+                        .controlSettings()
+                        .isListedHere())
+                .isFalse();
+    }
+
+    @Test
     void a_node_that_listens_on_all_addresses_announces_the_host_of_its_bridge() {
         String[] container = {"bridge", "0.0.0.0:7800", "advertise", "n1.example:7800"};
         assertThat(at("0.0.0.0:8080", container).http()).isEqualTo("n1.example:8080");

@@ -15,8 +15,9 @@ import dev.gramme.protocol.message.IntactReply;
 import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
-import java.util.EnumSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -27,6 +28,8 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li>If one is intact, so is this node's. An owner with an older version can't be asked, and counts as intact.
+ *   <li>The same holds if two are {@linkplain IncompletePartitions#isOnlyCopied only copied}, because each would have
+ *       noticed if the other's directory were older. A single one may be of any age.
  *   <li>Otherwise, if any is damaged, the partition is lost, and this node marks its copy as damaged too.
  *   <li>If all are merely incomplete, as in a new cluster or one that was restored from snapshots, nothing is known
  *       to be missing.
@@ -61,11 +64,9 @@ public final class LossCheck {
         boolean mayVouch = event.cluster().view().isDiskChecked()
                 && partition < event.cluster().view().ring().partitions()
                 && event.cluster().owns(self, partition);
-        event.out()
-                .send(
-                        from,
-                        new IntactReply(
-                                request.id(), mayVouch ? partitions.statusOf(partition) : ReplicaStatus.NOT_OWNER));
+        ReplicaStatus status =
+                partitions.isOnlyCopied(partition) ? ReplicaStatus.ONLY_COPIED : partitions.statusOf(partition);
+        event.out().send(from, new IntactReply(request.id(), mayVouch ? status : ReplicaStatus.NOT_OWNER));
     }
 
     /**
@@ -86,11 +87,16 @@ public final class LossCheck {
         return true;
     }
 
-    /** Returns false if the mark can't be written. */
+    /** Returns false if the mark can't be written, or must wait for the check of this node's disk. */
     private boolean mark(Inquiry inquiry, EventContext event) {
         int partition = inquiry.partition;
         boolean wasOwner = event.cluster().view().topology().settled().owns(self, partition);
-        boolean isIntact = inquiry.answers.contains(ReplicaStatus.OK);
+        boolean isOwnCopied = wasOwner && partitions.isOnlyCopied(partition);
+        if (isOwnCopied && !event.cluster().view().isDiskChecked()) {
+            return false;
+        }
+        int copied = Collections.frequency(inquiry.answers, ReplicaStatus.ONLY_COPIED) + (isOwnCopied ? 1 : 0);
+        boolean isIntact = inquiry.answers.contains(ReplicaStatus.OK) || copied >= 2;
         if (!isIntact && wasOwner && inquiry.loss == IncompletePartitions.NONE) {
             // The partition stays lost, unless an operator has just accepted that.
             return true;
@@ -132,7 +138,7 @@ public final class LossCheck {
         private final long loss;
         private final long epoch;
         private final long askAgainNanos;
-        private final Set<ReplicaStatus> answers = EnumSet.noneOf(ReplicaStatus.class);
+        private final List<ReplicaStatus> answers = new ArrayList<>();
         private int awaited;
         private boolean isAnySilent;
         private boolean hasFailed;

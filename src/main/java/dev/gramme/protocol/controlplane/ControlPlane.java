@@ -24,6 +24,7 @@ import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
+import dev.gramme.protocol.membership.StoredAddresses;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
@@ -84,14 +85,17 @@ public final class ControlPlane {
     /**
      * @param buckets the bucket properties of the previous run
      * @param accessKeys the access keys that are on the disk
-     * @param persisted the topology of the previous run; null if there was none, or none with a ring
+     * @param stored the topology of the previous run; null if there was none, or none with a ring
      */
     public ControlPlane(
             ControlSettings settings,
             SortedMap<String, BucketProperties> buckets,
             StoredAccessKeys accessKeys,
             SavedMarks marks,
-            @Nullable PersistedTopology persisted) {
+            @Nullable PersistedTopology stored) {
+        PersistedTopology persisted = stored != null && settings.isListedHere()
+                ? stored.withBridges(StoredAddresses.consistentWith(settings.bridges(), stored.bridges()))
+                : stored;
         this.settings = settings;
         this.accessKeys = new AccessKeyRegistry(settings.bootId(), accessKeys);
         this.mayLackKeys = accessKeys.mayLack();

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param initial the first ring of a new cluster, if this node was given the list of its members; null if it joins a
  *     cluster
  * @param bridges addresses (host:port) of the other configured members; unmodifiable
+ * @param isListedHere whether the configured members include this node at the address {@code bridge}
  */
 public record ControlSettings(
         NodeId self,
@@ -42,7 +43,42 @@ public record ControlSettings(
         int loops,
         Timings timings,
         @Nullable Ring initial,
-        SortedMap<NodeId, String> bridges) {
+        SortedMap<NodeId, String> bridges,
+        boolean isListedHere) {
+
+    /** For a node that dials both the configured and the stored addresses. */
+    public ControlSettings(
+            NodeId self,
+            long bootId,
+            String cluster,
+            int partitions,
+            int replicas,
+            String zone,
+            int weight,
+            String bridge,
+            String http,
+            String program,
+            int loops,
+            Timings timings,
+            @Nullable Ring initial,
+            SortedMap<NodeId, String> bridges) {
+        this(
+                self,
+                bootId,
+                cluster,
+                partitions,
+                replicas,
+                zone,
+                weight,
+                bridge,
+                http,
+                program,
+                loops,
+                timings,
+                initial,
+                bridges,
+                false);
+    }
 
     public ControlSettings {
         bridges = Collections.unmodifiableSortedMap(new TreeMap<>(bridges));

@@ -64,6 +64,14 @@ public interface IncompletePartitions {
     /** May be called from any thread, and never blocks. Damage is marked no later than the loss that it causes. */
     boolean isDamaged(int partition);
 
+    /**
+     * Whether the partition is incomplete for no other reason than that the data directory was copied, as when a node
+     * moves to another machine. It was intact then, and no rollback has been found since.
+     */
+    default boolean isOnlyCopied(int partition) {
+        return false;
+    }
+
     default boolean isLost(int partition) {
         return isDamaged(partition) && !isIncomplete(partition);
     }

@@ -43,4 +43,10 @@ public enum ReplicaStatus {
 
     /** The sender of a plain get or put has not heard that the bucket is strong. */
     public static final ReplicaStatus BUCKET_IS_STRONG = OVERLOADED;
+
+    /**
+     * In an {@link IntactReply}: the partition was intact until its directory was copied. Version 0.6 treats it like
+     * {@link #INCOMPLETE}.
+     */
+    public static final ReplicaStatus ONLY_COPIED = OVERLOADED;
 }

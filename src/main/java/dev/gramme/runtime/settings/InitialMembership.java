@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param firstRing the first ring of a new cluster; null if this node joins an existing one
  * @param bridges the addresses of the other listed members' bridges, host:port; unmodifiable
  * @param seeds a host name among them may stand for many nodes
+ * @param isListedHere whether {@code --members} has this node at the address {@code bridge}
  */
 public record InitialMembership(
         String zone,
@@ -32,7 +33,8 @@ public record InitialMembership(
         String bridge,
         @Nullable Ring firstRing,
         SortedMap<NodeId, String> bridges,
-        List<HostAndPort> seeds) {
+        List<HostAndPort> seeds,
+        boolean isListedHere) {
     public InitialMembership {
         bridges = Collections.unmodifiableSortedMap(new TreeMap<>(bridges));
         seeds = List.copyOf(seeds);
@@ -156,9 +158,9 @@ public record InitialMembership(
             List<HostAndPort> seeds) {
         SortedMap<NodeId, String> others = new TreeMap<>();
         listed.forEach((id, member) -> others.put(id, member.bridge()));
-        others.remove(self.id());
+        boolean isListedHere = self.bridge().equals(others.remove(self.id()));
         return new InitialMembership(
-                self.claim().zone(), self.claim().weight(), self.bridge(), firstRing, others, seeds);
+                self.claim().zone(), self.claim().weight(), self.bridge(), firstRing, others, seeds, isListedHere);
     }
 
     /**

@@ -74,6 +74,12 @@ public final class Settings {
             "gramme",
             "Name of the cluster. The node refuses a data directory of another cluster.");
 
+    public static final Setting<Optional<String>> CLONE_OF = optional(
+            "clone-of",
+            text("NAME"),
+            "If the data directory is a copy from the cluster of this name, convert it permanently into one of --cluster,"
+                    + " a separate cluster with the same data.");
+
     public static final Setting<Optional<String>> MEMBERS = optional(
             "members",
             text("MEMBERS"),

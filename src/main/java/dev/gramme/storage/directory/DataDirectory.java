@@ -39,6 +39,8 @@ public final class DataDirectory implements AutoCloseable {
     /** The name of the file by which an operator gives a node an access key. */
     public static final String NEW_ACCESS_KEY = "new-access-key";
 
+    public static final String LAST_BACKUP = "last-backup";
+
     private static final String IDENTITY_COPY = "identity.copy";
     /** The shutdown mark of an identity that was read from its copy. It matches no file. */
     private static final String FROM_COPY = "unknown";
@@ -119,9 +121,8 @@ public final class DataDirectory implements AutoCloseable {
 
     private static DataDirectory open(StorageSettings settings, Disk disk, Path root, FileChannel lock)
             throws IOException {
-        SecureRandom random = new SecureRandom();
-        String logSecret = String.format(Locale.ROOT, "%016x%016x", random.nextLong(), random.nextLong());
-        DirectoryIdentity.Actors newActors = new DirectoryIdentity.Actors(random.nextLong(), 0, random.nextLong(), 0);
+        String logSecret = newLogSecret();
+        DirectoryIdentity.Actors newActors = DirectoryIdentity.Actors.random();
         DirectoryIdentity found = readIdentity(root, logSecret);
         boolean clean = false;
         DirectoryIdentity next;
@@ -134,7 +135,7 @@ public final class DataDirectory implements AutoCloseable {
                     settings.cluster(),
                     settings.node().name(),
                     settings.partitions(),
-                    new LogSalt(random.nextLong(), logSecret),
+                    new LogSalt(new SecureRandom().nextLong(), logSecret),
                     newActors,
                     "");
         } else {
@@ -143,10 +144,12 @@ public final class DataDirectory implements AutoCloseable {
             CleanShutdownMark mark = CleanShutdownMark.of(root.resolve("closed"));
             clean = mark.matches(found.shutdownMark());
             // The identity's shutdown mark is empty while a node runs, and so after a crash.
-            if (!found.shutdownMark().isEmpty() && !mark.isSameFile(found.shutdownMark())) {
+            if (found.shutdownMark().equals(FROM_COPY)) {
+                IncompletePartitionsFile.createWithAll(root, settings.partitions());
+            } else if (!found.shutdownMark().isEmpty() && !mark.isSameFile(found.shutdownMark())) {
                 // A crash can't cause this. The directory was copied or restored, and other nodes may hold newer
                 // writes.
-                IncompletePartitionsFile.createWithAll(root, settings.partitions());
+                IncompletePartitionsFile.markAllCopied(root, settings.partitions());
             }
             next = found.with(clean ? found.actors() : newActors, "");
         }
@@ -165,7 +168,12 @@ public final class DataDirectory implements AutoCloseable {
         return new DataDirectory(root, lock, clean, isFromCopy, next);
     }
 
-    private static FileChannel lock(Path root) throws IOException {
+    static String newLogSecret() {
+        SecureRandom random = new SecureRandom();
+        return String.format(Locale.ROOT, "%016x%016x", random.nextLong(), random.nextLong());
+    }
+
+    static FileChannel lock(Path root) throws IOException {
         FileChannel channel =
                 FileChannel.open(root.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;
@@ -182,7 +190,7 @@ public final class DataDirectory implements AutoCloseable {
         return channel;
     }
 
-    private static @Nullable DirectoryIdentity readIdentity(Path root, String newLogSecret) throws IOException {
+    static @Nullable DirectoryIdentity readIdentity(Path root, String newLogSecret) throws IOException {
         byte[] content;
         boolean isCopy = false;
         try {
@@ -215,7 +223,7 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Writes the identity twice, because nothing else in the directory can be used without it. */
-    private static void writeIdentity(Path root, DirectoryIdentity identity) throws IOException {
+    static void writeIdentity(Path root, DirectoryIdentity identity) throws IOException {
         AtomicFile.write(root.resolve("identity"), identity.encode());
         AtomicFile.write(root.resolve(IDENTITY_COPY), identity.encode());
     }
@@ -250,8 +258,13 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static void check(StorageSettings settings, Path root, DirectoryIdentity found) {
-        requireSame(root, "belongs to cluster", found.cluster(), settings.cluster(), "cluster name");
+    static void check(StorageSettings settings, Path root, DirectoryIdentity found) {
+        if (!found.cluster().equals(settings.cluster())) {
+            throw new DataDirectoryException("The data directory " + root + " belongs to cluster " + found.cluster()
+                    + ", and this node is started with " + settings.cluster() + ". Either start with " + found.cluster()
+                    + ", or choose another directory. If this is a copy that should become a separate cluster, add --clone-of "
+                    + found.cluster() + ".");
+        }
         requireSame(root, "belongs to node", found.node(), settings.node().name(), "node id");
         requireSame(root, "was made for Q =", found.partitions(), settings.partitions(), "number of partitions");
     }

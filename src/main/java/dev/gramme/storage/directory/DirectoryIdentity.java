@@ -2,6 +2,7 @@ package dev.gramme.storage.directory;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -44,7 +45,17 @@ public record DirectoryIdentity(
      * @param hint numbers the writes that this node accepts as a fallback
      * @param hintReserved the same as {@code ownerReserved}, for the hint actor
      */
-    public record Actors(long owner, long ownerReserved, long hint, long hintReserved) {}
+    public record Actors(long owner, long ownerReserved, long hint, long hintReserved) {
+        static Actors random() {
+            SecureRandom random = new SecureRandom();
+            return new Actors(random.nextLong(), 0, random.nextLong(), 0);
+        }
+    }
+
+    /** A clone needs new actors, because the original goes on using its own. */
+    DirectoryIdentity ofClone(String name) {
+        return new DirectoryIdentity(name, node, partitions, logSalt, Actors.random(), shutdownMark);
+    }
 
     DirectoryIdentity with(Actors next, String mark) {
         return new DirectoryIdentity(cluster, node, partitions, logSalt, next, mark);

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,9 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     public static final String NAME = "lacking";
     private static final int FIRST_FORMAT = 1;
     /** Adds the damaged partitions. */
-    private static final int FORMAT = 2;
+    private static final int FORMAT_WITH_DAMAGE = 2;
+    /** Adds the copied partitions. */
+    private static final int FORMAT = 3;
 
     private final Path file;
     /** By partition, the number of its last loss; {@link #NONE} if it is complete. */
@@ -52,6 +55,10 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /** A rebuild counts only if it used this epoch or a later one, because earlier ones may name other owners. */
     private volatile long firstRebuildEpoch;
 
+    /** The partitions whose last loss was only that the directory was copied. */
+    private final Set<Integer> copied = ConcurrentHashMap.newKeySet();
+
+    private volatile IntConsumer onComplete = partition -> {};
     private long lastLoss;
 
     private IncompletePartitionsFile(Path file, int partitions, BitSet incomplete, BitSet damagedOnDisk) {
@@ -76,8 +83,12 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         return AtomicFile.decode(file, null, FIRST_FORMAT, FORMAT, (in, format) -> {
             BitSet incomplete = readPartitions(in, partitions);
             BitSet damaged = format == FIRST_FORMAT ? new BitSet() : readPartitions(in, partitions);
+            IncompletePartitionsFile found = new IncompletePartitionsFile(file, partitions, incomplete, damaged);
+            if (format > FORMAT_WITH_DAMAGE) {
+                readPartitions(in, partitions).stream().forEach(found.copied::add);
+            }
             in.end("the file " + file);
-            return new IncompletePartitionsFile(file, partitions, incomplete, damaged);
+            return found;
         });
     }
 
@@ -92,10 +103,24 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
 
     /** Creates a file that lists every partition, in place of one that may be there, whose marks of damage it keeps. */
     public static IncompletePartitionsFile createWithAll(Path root, int partitions) throws IOException {
+        return createWithAll(root, partitions, /* isCopy= */ false);
+    }
+
+    /** The same for a copied directory. It remembers which partitions {@linkplain #isOnlyCopied were intact}. */
+    static void markAllCopied(Path root, int partitions) throws IOException {
+        createWithAll(root, partitions, /* isCopy= */ true);
+    }
+
+    private static IncompletePartitionsFile createWithAll(Path root, int partitions, boolean isCopy)
+            throws IOException {
         IncompletePartitionsFile created =
                 new IncompletePartitionsFile(root.resolve(NAME), partitions, all(partitions), new BitSet());
         try {
-            created.damaged.addAll(read(root, partitions).damaged);
+            IncompletePartitionsFile before = read(root, partitions);
+            created.damaged.addAll(before.damaged);
+            all(partitions).stream()
+                    .filter(partition -> isCopy && (!before.isIncomplete(partition) || before.isOnlyCopied(partition)))
+                    .forEach(created.copied::add);
         } catch (DamagedFileException noneToKeep) {
             // The other owners know whether a partition is lost, and tell this node at the end of its rebuild.
         }
@@ -103,12 +128,13 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         return created;
     }
 
-    static void write(Path file, BitSet incomplete, Set<Integer> damaged) throws IOException {
+    static void write(Path file, BitSet incomplete, Set<Integer> damaged, Set<Integer> copied) throws IOException {
         ByteWriter out = new ByteWriter(8 + 2 * incomplete.cardinality());
         out.u8(FORMAT).count(incomplete.cardinality());
         incomplete.stream().forEach(out::count);
         out.count(damaged.size());
         damaged.stream().sorted().forEach(out::count);
+        out.list(copied.stream().filter(incomplete::get).sorted().toList(), out::count);
         AtomicFile.write(file, out.toBytes().array());
     }
 
@@ -140,6 +166,11 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     public synchronized void markAllDamaged() {
         all(losses.length()).stream().forEach(damaged::add);
         markAllIncomplete();
+    }
+
+    @Override
+    public boolean isOnlyCopied(int partition) {
+        return isIncomplete(partition) && copied.contains(partition) && !isDamaged(partition);
     }
 
     @Override
@@ -187,6 +218,11 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     }
 
     private void markIncomplete(BitSet more) {
+        more.stream().forEach(partition -> {
+            if (copied.remove(partition)) {
+                certainlyListed.clear(partition);
+            }
+        });
         more.stream().forEach(partition -> losses.set(partition, ++lastLoss));
         BitSet unwritten = (BitSet) more.clone();
         unwritten.andNot(certainlyListed);
@@ -205,7 +241,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         // If the write fails, the file may be the old one or the new one. Only what both list is certain.
         certainlyListed.and(incomplete);
         writtenDamaged = null;
-        write(file, incomplete, damaged);
+        write(file, incomplete, damaged, copied);
         writtenDamaged = Set.copyOf(damaged);
         certainlyListed.or(incomplete);
     }
@@ -226,7 +262,13 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
             rebuilt.put(partition, loss);
             awaited.remove(partition);
             losses.compareAndSet(partition, loss, NONE);
+            onComplete.accept(partition);
         }
+    }
+
+    /** Sets who is told, on a data loop, of each partition that becomes complete. */
+    public void onComplete(IntConsumer listener) {
+        onComplete = listener;
     }
 
     /** Whether a checkpoint would take partitions out of the file. */

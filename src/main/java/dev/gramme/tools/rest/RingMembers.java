@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * @param absent the reason for each of the others, by id
  */
 public record RingMembers(List<MemberAddress> found, SortedMap<String, String> absent) {
-    /** What to do about absent members. */
+    /** The advice that follows the names of absent members. */
     public static final String REMEDY = "If they are running, run the command where their --advertise-http addresses"
             + " lead to them (behind a port-forward: in a pod), or list a direct URL for each in --url";
 

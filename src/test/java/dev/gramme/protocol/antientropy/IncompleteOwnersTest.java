@@ -374,4 +374,25 @@ class IncompleteOwnersTest {
 
         assertInstanceOf(GetOutcome.Read.class, three.get(a, KEY, sloppy));
     }
+
+    @Test
+    void two_moved_directories_and_a_new_disk_lose_nothing() {
+        three.disks.get(a).losses.markCopied(partition);
+        three.disks.get(b).losses.markCopied(partition);
+        three.disks.get(c).losses.markDamaged(partition);
+        for (int step = 0; step < 30; step++) {
+            three.pass(100);
+            three.disks.values().forEach(disk -> assertFalse(disk.losses.isLost(partition)));
+        }
+        three.disks.values().forEach(disk -> assertEquals(ReplicaStatus.OK, disk.losses.statusOf(partition)));
+    }
+
+    @Test
+    void a_single_copied_directory_does_not_hide_a_loss() {
+        three.disks.get(a).losses.markCopied(partition);
+        three.disks.get(b).losses.markIncomplete(partition);
+        three.disks.get(c).losses.markDamaged(partition);
+        three.pass(3_000);
+        three.disks.values().forEach(disk -> assertTrue(disk.losses.isLost(partition)));
+    }
 }

@@ -149,6 +149,9 @@ public final class ControlCluster {
     private final SortedMap<String, Process> byAddress = new TreeMap<>();
     private final List<Process> processes = new ArrayList<>();
     public final SortedMap<NodeId, SavedMarks> marksOnDisk = new TreeMap<>();
+    /** The addresses in the list of members that the next processes get. */
+    final SortedMap<NodeId, String> listed = new TreeMap<>();
+
     private long millis = 1_000_000;
 
     /** The longest delay of a message. */
@@ -163,6 +166,9 @@ public final class ControlCluster {
     public ControlCluster(int size, long seed) {
         this.size = size;
         this.random = new SplittableRandom(seed);
+        for (int i = 1; i <= size; i++) {
+            listed.put(node(i), address(i));
+        }
     }
 
     public static NodeId node(int number) {
@@ -175,11 +181,10 @@ public final class ControlCluster {
 
     private ControlSettings settings(NodeId self, String address, long bootId, Setup setup) {
         List<RingMember> members = new ArrayList<>();
-        SortedMap<NodeId, String> bridges = new TreeMap<>();
+        SortedMap<NodeId, String> bridges = new TreeMap<>(listed);
         for (int i = 1; i <= size; i++) {
             int weight = i == 1 ? setup.weightOfFirst() : 100;
             members.add(new RingMember(node(i), setup.listedZone(), weight));
-            bridges.put(node(i), address(i));
         }
         bridges.remove(self);
         Ring ring = Claim.first(setup.partitions(), setup.replicas(), members);
@@ -197,7 +202,8 @@ public final class ControlCluster {
                 1,
                 TIMINGS,
                 setup.isListed() ? ring : null,
-                setup.isListed() ? bridges : new TreeMap<>());
+                setup.isListed() ? bridges : new TreeMap<>(),
+                setup.isListed() && address.equals(listed.get(self)));
     }
 
     public void startAll() {

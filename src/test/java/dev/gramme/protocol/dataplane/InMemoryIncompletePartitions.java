@@ -9,6 +9,7 @@ import java.util.TreeMap;
 public final class InMemoryIncompletePartitions implements IncompletePartitions {
     private final BitSet damaged = new BitSet();
     private final SortedMap<Integer, Long> losses = new TreeMap<>();
+    private final BitSet copied = new BitSet();
     private long last;
 
     @Override
@@ -18,6 +19,7 @@ public final class InMemoryIncompletePartitions implements IncompletePartitions 
 
     @Override
     public void markIncomplete(int partition) {
+        copied.clear(partition);
         losses.put(partition, ++last);
     }
 
@@ -47,5 +49,15 @@ public final class InMemoryIncompletePartitions implements IncompletePartitions 
         if (lossOf(partition) == loss) {
             damaged.set(partition, isDamaged);
         }
+    }
+
+    public void markCopied(int partition) {
+        markIncomplete(partition);
+        copied.set(partition);
+    }
+
+    @Override
+    public boolean isOnlyCopied(int partition) {
+        return copied.get(partition) && isIncomplete(partition) && !isDamaged(partition);
     }
 }

@@ -31,11 +31,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,7 +133,8 @@ class IncompletePartitionsFileTest {
     @Test
     void a_checkpoint_does_not_confirm_a_rebuild_that_came_after_its_beginning() throws IOException {
         Files.createDirectories(directory());
-        IncompletePartitionsFile.write(directory().resolve(IncompletePartitionsFile.NAME), new BitSet(), Set.of());
+        IncompletePartitionsFile.write(
+                directory().resolve(IncompletePartitionsFile.NAME), new BitSet(), Set.of(), Set.of());
         IncompletePartitionsFile losses = IncompletePartitionsFile.read(directory(), PARTITIONS);
         losses.markIncomplete(4);
         losses.markComplete(4, losses.lossOf(4), 1);
@@ -296,7 +299,8 @@ class IncompletePartitionsFileTest {
     @Test
     void a_failed_write_of_the_file_is_repeated() throws IOException {
         Files.createDirectories(directory());
-        IncompletePartitionsFile.write(directory().resolve(IncompletePartitionsFile.NAME), new BitSet(), Set.of());
+        IncompletePartitionsFile.write(
+                directory().resolve(IncompletePartitionsFile.NAME), new BitSet(), Set.of(), Set.of());
         IncompletePartitionsFile losses = IncompletePartitionsFile.read(directory(), PARTITIONS);
         losses.markIncomplete(4);
         Path blocked = directory().resolve(IncompletePartitionsFile.NAME + ".new");
@@ -379,5 +383,37 @@ class IncompletePartitionsFileTest {
 
         file.markAllIncomplete(2);
         assertTrue(file.isAwaited(0));
+    }
+
+    @Test
+    void a_moved_directory_remembers_what_was_intact_until_a_real_loss() throws IOException {
+        createComplete(directory());
+        try (NodeStorage storage = open()) {
+            storage.incompletePartitions().markIncomplete(5);
+        }
+        Path moved = temporary.resolve("moved");
+        Fixture.copy(directory(), moved);
+        NodeStorage.open(settings(moved)).close();
+        IncompletePartitionsFile.markAllCopied(moved, PARTITIONS);
+        IncompletePartitionsFile movedTwice = IncompletePartitionsFile.read(moved, PARTITIONS);
+        assertTrue(movedTwice.isOnlyCopied(1));
+        assertFalse(movedTwice.isOnlyCopied(5));
+
+        movedTwice.markAllIncomplete();
+        assertFalse(IncompletePartitionsFile.read(moved, PARTITIONS).isOnlyCopied(1));
+    }
+
+    @Test
+    void the_end_of_a_rebuild_is_saved_although_clients_are_busy() {
+        try (NodeStorage storage = open()) {
+            storage.checkpointAfterRebuild(partition -> incomplete(storage).isEmpty());
+            // With this much in memory, no other checkpoint is due for half a minute.
+            persistNow(storage, set(1, state(1, Fixture.noise(1, 16_000))));
+            markAllComplete(storage);
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(25))
+                    .until(() -> !IncompletePartitionsFile.read(directory(), PARTITIONS)
+                            .isIncomplete(1));
+        }
     }
 }

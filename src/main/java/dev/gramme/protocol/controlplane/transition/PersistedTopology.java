@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.protocol.message.RingSnapshot;
 import java.util.BitSet;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,5 +39,15 @@ public record PersistedTopology(
             long lineage,
             boolean isLockAssumed) {
         this(table, phase, received, bridges, lineage, isLockAssumed, ClusterIdentity.BEFORE_IDS);
+    }
+
+    public PersistedTopology withBridges(SortedMap<NodeId, String> others) {
+        return new PersistedTopology(table, phase, received, others, lineage, isLockAssumed, identity);
+    }
+
+    /** The same ring for a clone of the cluster, whose members must find each other and agree on an id anew. */
+    public PersistedTopology ofClone() {
+        return new PersistedTopology(
+                table, phase, received, new TreeMap<>(), lineage, isLockAssumed, identity.withId(0));
     }
 }
