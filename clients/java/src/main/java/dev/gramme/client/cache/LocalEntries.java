@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * The entries that can't leave this process. The cluster holds only a random ticket for each, under which every instance
+ * The entries that can't leave this process. The cluster holds a random ticket for each, under which every instance
  * keeps its own result. An invalidation or expiry removes the ticket, and so reaches all instances. Thread-safe.
  */
 final class LocalEntries {

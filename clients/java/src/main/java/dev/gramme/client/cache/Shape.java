@@ -97,7 +97,7 @@ final class Shape {
     }
 
     /**
-     * Returns the parts, with {@link #zero} for those that {@code equals} ignores, such as a cached hash code. A part is
+     * Returns the parts, with {@link #zero} for those that {@code equals} ignores, such as a cached hash. A part is
      * dropped only if a copy without it equals the value, so values with the same result are equal.
      */
     List<?> significantParts(Object value) throws IllegalAccessException {

@@ -65,7 +65,7 @@ public final class SharedCache {
         }
     }
 
-    /** What this instance has done. A call that shares another's run counts as a hit. */
+    /** The statistics of this instance. A call that shares another's run counts as a hit. */
     public record Counts(LongAdder hits, LongAdder misses, LongAdder puts, LongAdder removals) {}
 
     public SharedCache(Gramme gramme, Outage outage, TrustedClasses classes, Settings settings) {
@@ -175,7 +175,7 @@ public final class SharedCache {
                 .thenCompose(isStored -> isStored ? CompletableFuture.allOf() : entries.discard(key.stored()));
     }
 
-    /** Returns the present value, or empty for the caller that was first. Across instances this needs a strong bucket. */
+    /** Returns the present value, or empty for the first caller. Across instances this needs a strong bucket. */
     public CompletableFuture<Optional<Cached>> putIfAbsent(Object arguments, @Nullable Object value) {
         Cached own = new Cached(value);
         return keyOf(arguments)

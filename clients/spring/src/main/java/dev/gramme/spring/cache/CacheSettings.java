@@ -15,7 +15,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Finds the settings of a cache, whose name may have capitals and punctuation that no environment variable can spell. */
+/** Finds a cache's settings. Its name may have capitals and punctuation that no environment variable can spell. */
 final class CacheSettings {
     private final GrammeProperties properties;
     private final Map<String, String> variables = new HashMap<>();

@@ -61,7 +61,7 @@ public class GrammeCacheManager extends AbstractTransactionSupportingCacheManage
         names = List.copyOf(cacheNames);
     }
 
-    /** With false, a {@code CompositeCacheManager} asks its next manager for a cache that is not named or configured. */
+    /** With false, a {@code CompositeCacheManager} asks its next manager for any cache that is not declared. */
     public void setAllowRuntimeCacheCreation(boolean allowed) {
         allowsRuntimeCreation = allowed;
     }
