@@ -8,7 +8,7 @@ import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
 import java.util.Set;
 
-/** Records the doctor's warnings. Only the first member that is up examines the cluster, because that asks everybody. */
+/** Records the doctor's warnings. Only the first member that is up runs it, because it asks everybody. */
 final class FindingEvents {
     /** For this long, a node that hears no majority may just not have connected yet. */
     private static final int STARTING_TICKS = 60;

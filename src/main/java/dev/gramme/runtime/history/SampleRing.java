@@ -10,7 +10,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** A ring buffer with one node's samples of an hour. A sample's time decides its slot, so adding it twice is harmless. */
+/** A ring buffer with one node's samples of an hour. The time decides the slot, so a repetition is harmless. */
 final class SampleRing {
     static final int STEP_SECONDS = 10;
     static final int KEPT_SECONDS = 3_600;
