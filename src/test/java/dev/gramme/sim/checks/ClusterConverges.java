@@ -34,6 +34,9 @@ public final class ClusterConverges {
     private static final long LIMIT_NANOS = 90 * Timeline.SECOND;
     private static final long POLL_NANOS = Timeline.SECOND / 2;
 
+    /** Transfers and rebuilds take few partitions at a time, so distant sites need longer. */
+    private static final long ROUND_TRIPS_PER_PARTITION = 4;
+
     private final SimCluster cluster;
     private final RingChangeInjector ringChanges;
 
@@ -48,7 +51,12 @@ public final class ClusterConverges {
      */
     public List<String> await() {
         Timeline timeline = cluster.timeline();
-        long deadline = timeline.nowNanos() + LIMIT_NANOS;
+        long limitNanos = LIMIT_NANOS
+                + ROUND_TRIPS_PER_PARTITION
+                        * cluster.partitions()
+                        * cluster.sites().roundTripMillis()
+                        * Timeline.MILLI;
+        long deadline = timeline.nowNanos() + limitNanos;
         List<String> remaining = remaining();
         while (!remaining.isEmpty() && timeline.nowNanos() < deadline) {
             ringChanges.removeAllDestroyed();
@@ -56,7 +64,7 @@ public final class ClusterConverges {
             remaining = remaining();
         }
         cluster.history().tally().judged(getClass(), cluster.partitions());
-        String limit = History.seconds(LIMIT_NANOS) + " after the last fault ";
+        String limit = History.seconds(limitNanos) + " after the last fault ";
         return remaining.stream().map(limit::concat).toList();
     }
 
