@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A working copy of a document's parts or tallies, grouped by path, so that work on one field does not visit the others.
+ * A working copy of a document's parts or tallies, grouped by path, so that work on one field skips the others.
  * Those of one path keep their order.
  */
 final class ByPath<T> {

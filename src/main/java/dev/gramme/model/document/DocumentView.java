@@ -165,7 +165,7 @@ final class DocumentView {
     }
 
     /**
-     * The offsets of the texts in the JSON, to which {@link DocumentEncoder} refers instead of storing each value twice.
+     * The offsets of the texts in the JSON, which save {@link DocumentEncoder} from storing each value twice.
      * It asks part by part, in nearly the same order. A text that is out of order is not found, and is stored again.
      */
     static final class ShownTexts {
