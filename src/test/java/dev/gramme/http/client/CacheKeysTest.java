@@ -1,6 +1,7 @@
 package dev.gramme.http.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.gramme.client.cache.CacheKeys;
@@ -9,10 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -97,5 +101,62 @@ class CacheKeysTest {
                 .isEqualTo(keys.encode(new Query("north")))
                 .isNotEqualTo(keys.encode(new Query("south")))
                 .doesNotContain("north");
+    }
+
+    record Account(int id, String tenant) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Account account && id == account.id;
+        }
+
+        @Override
+        public int hashCode() {
+            return id;
+        }
+    }
+
+    record Search(List<Account> accounts) {
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Search search && accounts.toString().equals(search.accounts.toString());
+        }
+
+        @Override
+        public int hashCode() {
+            return accounts.hashCode();
+        }
+    }
+
+    @Test
+    void a_nested_field_counts_exactly_if_an_enclosing_object_compares_it() {
+        record Plain(Object content) {}
+        Account north = new Account(1, "north");
+        Account south = new Account(1, "south");
+        Function<Account, Object> nested = each -> new Object[] {new Plain(Map.of(each, Optional.of(Set.of(each))))};
+
+        assertThat(keys.encode(new Search(List.of(north)))).isNotEqualTo(keys.encode(new Search(List.of(south))));
+        assertThat(keys.encode(nested.apply(north))).isEqualTo(keys.encode(nested.apply(south)));
+    }
+
+    static final class LazyProxy {
+        final Object $$_hibernate_interceptor = new Group(1);
+    }
+
+    static final class Unsaved {
+        @Override
+        public boolean equals(Object other) {
+            return this == other;
+        }
+
+        @Override
+        public int hashCode() {
+            return 1;
+        }
+    }
+
+    @Test
+    void an_object_that_its_fields_do_not_identify_makes_no_key() {
+        assertThatThrownBy(() -> keys.encode(new LazyProxy())).hasMessageContaining("can't be copied");
+        assertThatThrownBy(() -> keys.encode(new Unsaved())).hasMessageContaining("more than its fields");
     }
 }

@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 
-/** Turns the arguments of a cached method into a key that is the same in every process. See {@link KeyWriter}. */
+/** Turns the arguments of a cached method into a key that is the same in every process. See {@code KeyWriter}. */
 public final class CacheKeys {
     private static final int MAX_PLAIN_BYTES = 512;
     /** Marks a string. No JSON begins with it. */
@@ -46,7 +46,7 @@ public final class CacheKeys {
             return new Key(prefix + STRING + text, "", true);
         }
         KeyWriter writer = new KeyWriter();
-        KeyWriter.Form form = writer.write(arguments);
+        KeyWriter.Form form = writer.writeArguments(arguments);
         String text = isPlain(form.text()) && !writer.hasTransientState() ? form.text() : '#' + digest(form.text());
         return new Key(prefix + text, digest(form.exact()), !form.text().contains("{"));
     }

@@ -11,12 +11,9 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Modifier;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +48,7 @@ final class KeyWriter {
         }
     }
 
+    private final KeyReducer reducer = new KeyReducer();
     private int depth;
     private int parts;
     private boolean hasTransientState;
@@ -60,10 +58,22 @@ final class KeyWriter {
         return hasTransientState;
     }
 
-    Form write(@Nullable Object value) {
-        if (++depth > MAX_DEPTH || ++parts > MAX_PARTS) {
+    Form writeArguments(Object arguments) {
+        try {
+            return write(reducer.reduce(arguments, 1));
+        } catch (IllegalAccessException | LinkageError | StackOverflowError e) {
+            throw new IllegalArgumentException(e.toString(), e);
+        }
+    }
+
+    static void checkSize(int depth, int parts) {
+        if (depth > MAX_DEPTH || parts > MAX_PARTS) {
             throw new IllegalArgumentException("they refer to themselves, or are too large");
         }
+    }
+
+    private Form write(@Nullable Object value) {
+        checkSize(++depth, ++parts);
         try {
             return value == null ? new Form("null") : writeValue(value);
         } catch (IOException | IllegalAccessException | LinkageError e) {
@@ -99,15 +109,9 @@ final class KeyWriter {
                     "]",
                     IntStream.range(0, Array.getLength(value)).mapToObj(i -> write(Array.get(value, i))));
         }
-        return Fields.isOfJdk(value.getClass()) || equalsItsContents(value)
+        return Fields.isOfJdk(value.getClass()) || KeyReducer.equalsItsContents(value)
                 ? writeContainer(value)
                 : writeObject(value);
-    }
-
-    private static boolean equalsItsContents(Object value) {
-        return (value instanceof List<?> list && value.equals(new ArrayList<>(list)))
-                || (value instanceof Set<?> set && value.equals(new HashSet<>(set)))
-                || (value instanceof Map<?, ?> map && value.equals(new HashMap<>(map)));
     }
 
     private Form writeContainer(Object value) {
@@ -149,7 +153,7 @@ final class KeyWriter {
     private Form writeObject(Object value) throws IllegalAccessException {
         Shape shape = Shape.of(value.getClass());
         List<Field> fields = Fields.of(value.getClass());
-        List<?> state = shape.significantParts(value);
+        List<?> state = reducer.parts(value);
         Map<Field, Form> written = new LinkedHashMap<>();
         for (int i = 0; i < fields.size(); i++) {
             Field field = fields.get(i);
@@ -160,7 +164,12 @@ final class KeyWriter {
             }
         }
         Form type = pair(write("@"), write(value.getClass().getName()));
-        String constant = shape.hasEquals() ? null : shape.constantName(value);
+        boolean isUnique = shape.differsFromItsCopy(value);
+        String constant = isUnique || !shape.hasEquals() ? shape.constantName(value) : null;
+        if (isUnique && constant == null) {
+            throw new IllegalArgumentException(
+                    "they contain a " + value.getClass().getName() + ", whose equals depends on more than its fields");
+        }
         return join("object " + constant, "{", "}", Stream.concat(Stream.of(type), written.values().stream()));
     }
 

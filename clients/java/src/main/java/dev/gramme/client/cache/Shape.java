@@ -8,7 +8,6 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,7 @@ final class Shape {
         fields = Fields.of(type);
         if (Fields.isOfJdk(type)
                 || type.isSynthetic()
+                || isProxy(type)
                 || fields.stream().map(Field::getDeclaringClass).anyMatch(Fields::isOfJdk)) {
             throw new IllegalArgumentException("it contains a " + type.getName() + ", whose state can't be copied");
         }
@@ -49,6 +49,12 @@ final class Shape {
         signature = fields.stream()
                 .map(field -> field.getName() + ':' + field.getGenericType().getTypeName())
                 .collect(Collectors.joining(";", "{", "}"));
+    }
+
+    /** The fields of a lazy entity's proxy stay empty, even once the entity is loaded. */
+    private static boolean isProxy(Class<?> type) {
+        return Stream.of(type.getDeclaredFields())
+                .anyMatch(field -> field.getName().equals("$$_hibernate_interceptor"));
     }
 
     static Shape of(Class<?> type) {
@@ -96,29 +102,17 @@ final class Shape {
         return Array.get(Array.newInstance(field.getType(), 1), 0);
     }
 
-    /**
-     * Returns the parts, with {@link #zero} for those that {@code equals} ignores, such as a cached hash. A part is
-     * dropped only if a copy without it equals the value, so values with the same result are equal.
-     */
-    List<?> significantParts(Object value) throws IllegalAccessException {
-        List<@Nullable Object> parts = new ArrayList<>(parts(value));
-        for (int i = 0; hasEquals && i < parts.size(); i++) {
-            Object part = parts.set(i, zero(fields.get(i)));
-            if (!Objects.equals(parts.get(i), part) && !equalsCopy(value, parts)) {
-                parts.set(i, part);
-            }
-        }
-        return parts;
-    }
-
-    private boolean equalsCopy(Object value, List<?> parts) {
+    /** Whether {@code equals} tells a value from a copy with the same fields, as for an entity without an id. */
+    boolean differsFromItsCopy(Object value) {
         try {
-            Object copy = type.isRecord() ? buildRecord(parts) : fill(allocate(), parts);
-            // A constructor or a lazy getter may have replaced null with something else, such as the current tenant.
-            return value.equals(copy) && copy.equals(value) && parts(copy).equals(parts);
-        } catch (ReflectiveOperationException | RuntimeException | AssertionError needsThePart) {
+            return hasEquals && !type.isRecord() && !value.equals(copy(parts(value)));
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError unknown) {
             return false;
         }
+    }
+
+    Object copy(List<?> parts) throws ReflectiveOperationException {
+        return type.isRecord() ? buildRecord(parts) : fill(allocate(), parts);
     }
 
     Object fill(Object value, List<?> parts) throws IllegalAccessException {
