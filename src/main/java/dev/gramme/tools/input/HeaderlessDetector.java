@@ -44,6 +44,9 @@ final class HeaderlessDetector {
                         + ". Use one of these, or name all columns with --columns");
             }
         }
+        if (options.header() == null) {
+            refuseTitle(CsvLayoutDetector.rows(text, shape.delimiter, options.quotes(), above), above);
+        }
         return new InputLayout(
                 inputFormat,
                 shape.delimiter,
@@ -53,6 +56,15 @@ final class HeaderlessDetector {
                 JsonSource.PLAIN,
                 "a table with " + CsvLayoutDetector.nameOf(shape.delimiter)
                         + " between its columns and no header; all cells are stored as strings");
+    }
+
+    private void refuseTitle(List<Row> rows, long above) throws IOException {
+        int titles = (int) rows.stream().takeWhile(row -> row.has(1)).count();
+        if (titles > 0 && titles < rows.size()) {
+            throw new IOException("line " + rows.getFirst().line() + " of " + name
+                    + " has only one cell. If it is above the table, use --header "
+                    + (rows.get(titles).line() - above - 1) + "; if it is a record, use --header 0");
+        }
     }
 
     private Shape bestShape(Text text, String delimiters, long skipped) throws IOException {

@@ -118,6 +118,7 @@ class ImportWholeRowsTest {
         7,Ann                | --key-field id                | with --columns
         7,Ann                | --key-field 3 --header 0      | has no column '3', only 1, 2
         7;1,5                | --key-field 1 --header 0      | Use --delimiter
+        Report,\\n7,Ann      | --key-field a --columns a,b   | above the table, use --header 1
         7,Ann,x              | --key-field a --columns a,b   | has a value in column 3
         7,Ann                | --key-field a --columns a,a   | a different name
         id,n,n\\na,1,2       | --key-field id                | two columns 'n'
