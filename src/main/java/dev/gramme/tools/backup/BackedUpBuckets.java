@@ -12,7 +12,9 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.BucketDescription;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
+import java.net.URLEncoder;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -60,8 +62,10 @@ final class BackedUpBuckets {
     }
 
     private static List<BucketProperties> page(RestClient node, String after) {
-        HttpResponse<byte[]> answer =
-                node.send("/v1/backup/catalogue?after=" + after, RestClient.DEFAULT_PATIENCE, request -> request);
+        HttpResponse<byte[]> answer = node.send(
+                "/v1/backup/catalogue?after=" + URLEncoder.encode(after, StandardCharsets.UTF_8),
+                RestClient.DEFAULT_PATIENCE,
+                request -> request);
         if (answer.statusCode() == 200
                 && MessageCodec.decode(Bytes.of(answer.body())) instanceof Message.CataloguePage page) {
             return page.buckets();

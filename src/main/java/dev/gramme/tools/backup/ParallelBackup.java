@@ -83,11 +83,12 @@ final class ParallelBackup {
             unfinished(requested).stream().forEach(waiting::add);
         }
         Semaphore copies = new Semaphore(concurrency);
+        long maxHintBytes = Runtime.getRuntime().maxMemory() / 4 / concurrency;
         // The flag pages() says whether a node accepts batched requests.
         boolean together =
                 members.sources().stream().allMatch(member -> member.overview().pages());
         int threads = together ? Math.max(concurrency, COMPARED_AT_ONCE) : concurrency;
-        Workers.run(threads, Thread.ofVirtual(), () -> work(waiting, members, copies), show);
+        Workers.run(threads, Thread.ofVirtual(), () -> work(waiting, members, copies, maxHintBytes), show);
         IOException failed = failure.get();
         if (failed != null) {
             String message = String.valueOf(failed.getMessage());
@@ -126,10 +127,10 @@ final class ParallelBackup {
         return found;
     }
 
-    private void work(Queue<Integer> waiting, MemberSurvey members, Semaphore copies) {
+    private void work(Queue<Integer> waiting, MemberSurvey members, Semaphore copies, long maxHintBytes) {
         for (Integer next = waiting.poll(); next != null && failure.get() == null; next = waiting.poll()) {
             PartitionBackup partition = new PartitionBackup(
-                    next, partitions, archive, previous, members, copies, () -> failure.get() != null);
+                    next, partitions, archive, previous, members, copies, maxHintBytes, () -> failure.get() != null);
             try {
                 done(next, partition, partition.run());
             } catch (IOException e) {

@@ -10,6 +10,8 @@ import dev.gramme.protocol.backup.chain.ChainPolicy;
 import dev.gramme.protocol.backup.chain.Increment;
 import dev.gramme.protocol.backup.chain.StateIndex;
 import dev.gramme.protocol.backup.sources.PartitionRead;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.backup.BackupSource.UnavailableException;
 import dev.gramme.tools.backup.chain.ChainWriter;
 import dev.gramme.tools.location.Archive;
@@ -44,6 +46,8 @@ import org.jspecify.annotations.Nullable;
 final class PartitionBackup {
     /** The index of a chain with more bytes of states needs a permit too, because it may take much memory. */
     private static final long LARGE_CHAIN_BYTES = 2 << 20;
+    /** The approximate memory of a hint, besides its key and values. */
+    private static final int HINT_OVERHEAD_BYTES = 400;
 
     private final int partition;
     private final int partitions;
@@ -51,6 +55,7 @@ final class PartitionBackup {
     private final PreviousBackup previous;
     private final MemberSurvey members;
     private final Semaphore copies;
+    private final long maxHintBytes;
     private final BooleanSupplier hasFailed;
     private final List<String> warnings = new ArrayList<>();
     private final Map<String, Long> created = new TreeMap<>();
@@ -80,6 +85,7 @@ final class PartitionBackup {
     /**
      * @param previous the last backup in the same archive
      * @param copies has a permit for each whole partition that may be copied at the same time
+     * @param maxHintBytes once the hints take this much memory, only the first page of each member is read
      * @param hasFailed whether the whole backup has failed, so that a copy would be of no use
      */
     PartitionBackup(
@@ -89,6 +95,7 @@ final class PartitionBackup {
             PreviousBackup previous,
             MemberSurvey members,
             Semaphore copies,
+            long maxHintBytes,
             BooleanSupplier hasFailed) {
         this.partition = partition;
         this.partitions = partitions;
@@ -98,6 +105,7 @@ final class PartitionBackup {
         this.read = new PartitionRead(
                 members.choice(), partition, members.sources().stream().anyMatch(BackupSource::hasSnapshot));
         this.copies = copies;
+        this.maxHintBytes = maxHintBytes;
         this.hasFailed = hasFailed;
     }
 
@@ -269,6 +277,7 @@ final class PartitionBackup {
     /** The hints stay in memory, so more than one page of a member needs a permit. Without it, this ends early. */
     private SortedMap<Key, VersionSet> hints() {
         SortedMap<Key, VersionSet> hints = new TreeMap<>();
+        long bytes = 0;
         for (BackupSource node : sources(read.members())) {
             if (permit == Permit.AWAITED || !node.mayHaveHints()) {
                 continue;
@@ -277,7 +286,14 @@ final class PartitionBackup {
                 BackupSource.HintPage page = null;
                 do {
                     page = node.hints(partition, page);
-                    page.hints().forEach(hint -> hints.merge(hint.key(), hint.state(), VersionSet::mergeAndRemember));
+                    for (Message.KeyState hint : page.hints()) {
+                        hints.merge(hint.key(), hint.state(), VersionSet::mergeAndRemember);
+                        bytes += HINT_OVERHEAD_BYTES + hint.key().sizeBytes() + StateCodec.sizeHint(hint.state());
+                    }
+                    if (!page.isLast() && bytes > maxHintBytes) {
+                        throw new UnavailableException(node.id()
+                                + ": they don't fit in memory. Lower --concurrency, or give the command more memory");
+                    }
                 } while (!page.isLast() && tryPermit());
             } catch (UnavailableException e) {
                 read.hintsFailed(node.nodeId());

@@ -49,7 +49,14 @@ class BackupCostTest {
                 write(node, "b", random.ints(0, keys).distinct().limit(changed));
                 changedBytes += (double) first.bytes() * changed / keys;
                 last = new PartitionBackup(
-                                0, 1, archive, previous, FakeRings.survey(owner), new Semaphore(1), () -> false)
+                                0,
+                                1,
+                                archive,
+                                previous,
+                                FakeRings.survey(owner),
+                                new Semaphore(1),
+                                Long.MAX_VALUE,
+                                () -> false)
                         .run()
                         .file();
                 assertThat(last.bytes()).isLessThan(4 * first.bytes());

@@ -3,8 +3,12 @@ package dev.gramme.tools.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.ConnectionFlags;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.location.Directory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +34,7 @@ class PartitionBackupTest {
     private FakeBackupNode second;
     private FakeBackupNode third;
     private boolean hasFailed;
+    private long maxHintBytes = Long.MAX_VALUE;
     private PurgeFence fence = PurgeFence.NONE;
 
     @BeforeEach
@@ -59,6 +64,7 @@ class PartitionBackupTest {
                 new PreviousBackup(Archives.in(directory), List.of(), Instant.EPOCH),
                 FakeRings.survey(members),
                 copies,
+                maxHintBytes,
                 () -> hasFailed);
         PartitionBackup.Result result = backup.run();
         fence = result == null ? PurgeFence.NONE : PurgeFence.of(result.file().stamp());
@@ -105,6 +111,17 @@ class PartitionBackupTest {
         second.isIncomplete = true;
         assertThat(backUp(new Semaphore(1)).file().records()).isEqualTo(1);
         assertThat(fence.value()).isZero();
+    }
+
+    @Test
+    void if_hints_do_not_fit_in_memory_the_owners_are_still_read() throws IOException {
+        VersionSet state = second.states.firstEntry().getValue();
+        for (String name : List.of("x", "y", "z")) {
+            second.hints.add(new Message.KeyState(Key.of("b", name), StateDigest.of(state), state));
+        }
+        maxHintBytes = 1;
+        assertThat(backUp(new Semaphore(1)).file().records()).isEqualTo(2);
+        assertThat(fence.value()).as("a member is lacking").isZero();
     }
 
     @Test
