@@ -196,7 +196,7 @@ public final class RestClient {
             }
             try {
                 HttpResponse<byte[]> response =
-                        nodes().ask(url, path, timeoutPerNode, request, HttpResponse.BodyHandlers.ofByteArray());
+                        nodes().ask(url, path, timeoutPerNode, request, head -> new WatchedBody(timeoutPerNode));
                 if (i + 1 == order.size() || !ProblemText.asksForAnotherNode(response)) {
                     return new Answer(response, maybeDone);
                 }

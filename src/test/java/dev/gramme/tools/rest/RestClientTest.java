@@ -2,13 +2,16 @@ package dev.gramme.tools.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.gramme.api.cluster.Members;
 import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -26,6 +29,33 @@ class RestClientTest {
             Awaitility.await()
                     .pollInterval(Duration.ofMillis(5))
                     .until(() -> newSelectors(before).isEmpty());
+        }
+    }
+
+    @Test
+    void a_request_fails_if_the_node_falls_silent_in_the_middle_of_its_response() throws IOException {
+        HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        node.createContext("/page", exchange -> {
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write(1);
+            exchange.getResponseBody().flush();
+        });
+        node.start();
+        try {
+            RestClient client = new ConnectionFlags()
+                    .newClient()
+                    .to("http://127.0.0.1:" + node.getAddress().getPort());
+            assertThat(client.send("/other", RestClient.DEFAULT_PATIENCE, request -> request)
+                            .statusCode())
+                    .isEqualTo(404);
+
+            assertThat(CompletableFuture.runAsync(
+                            () -> client.send("/page", Duration.ofMillis(500), request -> request)))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(RestClient.RequestFailedException.class);
+        } finally {
+            node.stop(0);
         }
     }
 
