@@ -7,6 +7,7 @@
  * manifests/NAME.json       one for each backup, written last (Manifest)
  * data/p0042-ID-full.gb     all states of a partition (package chain)
  * data/p0042-ID-PARENT.inc  the states that have changed since the file PARENT
+ * cache/p0042               in S3, copies of a chain's small blocks (ChainCache)
  * damaged/FILE              marks a data file that was found damaged (DamageMarks)
  * summaries/p0042-...       finds a full copy after an interruption (PreviousBackup)
  * reading-NAME-ID           marks a backup that is being read (ReaderMark)</pre>
