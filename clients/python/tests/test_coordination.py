@@ -87,6 +87,25 @@ def test_closing_releases_locks(client: Gramme, strong: str, key: str) -> None:
     assert client.locks(strong).try_acquire(key)
 
 
+def test_closing_during_a_grant_hands_out_no_lock(node: FakeNode, client: Gramme, strong: str, key: str) -> None:
+    def delay_grant(request: Received) -> Reply:
+        if request.method == "PUT":
+            node.thawed.wait()
+        return forward(request)
+
+    async def close() -> None:
+        async with gramme.asyncio.Gramme(node.url) as closing:
+            task = asyncio.create_task(closing.locks(strong, lease=600).try_acquire(key))
+            await asyncio.to_thread(until, lambda: any(request.method == "PUT" for request in node.requests))
+            node.thawed.set()
+        await task
+
+    node.handler = delay_grant
+    with pytest.raises(RequestFailedError, match="was closed"):
+        asyncio.run(close())
+    assert client.locks(strong).try_acquire(key)
+
+
 def test_an_outage_is_neither_a_busy_lock_nor_a_verdict(node: FakeNode, strong: str, key: str) -> None:
     node.handler, client = unavailable, Gramme(node.url)
 

@@ -94,6 +94,18 @@ def test_the_cache_is_skipped_during_an_outage_and_recovers_by_itself(node: Fake
     assert elsewhere.get("other") == 3
 
 
+def test_no_call_builds_on_an_entry_that_missed_a_write(node: FakeNode, key: str) -> None:
+    cache, keys = new_cache(key, node.url), ["stuck", "added", "touched", "counted"]
+    cache.set_many(dict.fromkeys(keys, 1))
+    node.handler = unavailable
+    assert cache.set_many(dict.fromkeys(keys, 2)) == keys
+    node.handler = lambda request: unavailable(request) if "stuck" in request.path else forward(request)
+    until(lambda: any(request.method == "DELETE" for request in node.requests))
+    assert (cache.add("added", 3), cache.get("added"), cache.touch("touched")) == (True, 3, False)
+    with pytest.raises(ValueError, match="not found"):
+        cache.incr("counted")
+
+
 def test_an_option_without_an_effect_is_refused() -> None:
     with pytest.raises(ImproperlyConfigured, match="MAX_ENTRIES"):
         GrammeCache("", {"OPTIONS": {"MAX_ENTRIES": 5}})

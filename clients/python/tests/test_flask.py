@@ -67,6 +67,14 @@ def test_regenerate_ends_the_old_id() -> None:
     assert browser.attributes() == "{}"
 
 
+def test_a_failed_regenerate_keeps_the_session(node: FakeNode) -> None:
+    browser = Browser(node.url)
+    browser.visit(lambda: session.update(a=1))
+    node.handler = lambda request: unavailable(request) if request.method == "PUT" else forward(request)
+    assert browser.visit(lambda: cast(GrammeSession, session).regenerate()).status_code == 500
+    assert browser.attributes() == "{'a': 1}"
+
+
 def test_an_unreadable_session_is_replaced() -> None:
     class NextRelease(TaggedJSONSerializer):
         def loads(self, value: str) -> Any:

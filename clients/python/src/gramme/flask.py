@@ -58,10 +58,17 @@ class GrammeSessionInterface(SecureCookieSessionInterface):
         """Returns False if another request has ended the session. The browser may have a newer cookie by then."""
         if session.sid and not session._wants_new_id:
             return sessions.save(session.sid, dict(session), session._original)
-        if session.sid and not sessions.delete(session.sid) and not session._was_cleared:
+        # If the cluster fails halfway, a cleared session must be gone, and a regenerated one must still exist.
+        if session.sid and session._was_cleared:
+            sessions.delete(session.sid)
+            session.sid = None
+        sid = secrets.token_urlsafe(32) if session else None
+        if sid and not sessions.create(sid, dict(session)):
             return False
-        session.sid = secrets.token_urlsafe(32) if session else None
-        return session.sid is None or sessions.create(session.sid, dict(session))
+        if session.sid and not sessions.delete(session.sid):
+            return False  # Nobody learns the new id.
+        session.sid = sid
+        return True
 
     def _sessions(self, app: Flask) -> Sessions:
         lifetime = app.permanent_session_lifetime.total_seconds()

@@ -9,7 +9,7 @@ from gramme._core.operation import Change, Operation
 from gramme._errors import GrammeError, OutcomeUnknownError, log
 from gramme._transport.attempts import Call
 from gramme._transport.messages import Answer
-from gramme._transport.runtime import Runtime, Signal
+from gramme._transport.runtime import Outcome, Runtime, Signal
 
 _FENCES = 64
 _TRUSTED = 0.9
@@ -46,7 +46,7 @@ class Lease:
 
     @property
     def loss(self) -> str | None:
-        """Why the lock was lost before its release. It reads the clock, because `keep` may have been blocked."""
+        """Why the lock was lost before its release. It reads the clock, because `_keep` may have been blocked."""
         if not self._loss and not self._is_released:
             if self.runtime.is_inherited:
                 self._loss = "it belongs to the parent process"
@@ -63,7 +63,31 @@ class Lease:
     async def is_free(self, call: Call) -> bool:
         return not await self._send(call, self._keyspace.get(self._key))
 
-    async def take(self, call: Call) -> bool:
+    async def hold(self, call: Call, taken: Outcome[bool]) -> None:
+        """Takes the lock and keeps it. This is one job, so that a closing client also awaits the release."""
+        try:
+            taken.succeed(await self._take(call))
+        except Exception as error:
+            taken.fail(error)
+            await self._delete()
+        else:
+            if taken.result():
+                await self._keep()
+
+    async def release(self) -> None:
+        """Waits only while the lease lasts. A lost one is deleted by `_keep`."""
+        if self.is_held:
+            self._is_released = True
+            self.ended.set()
+            await self.runtime.wait(self.valid_until - monotonic(), self.runtime.start(self._delete))
+        elif not self.runtime.is_inherited:
+            self.ended.set()
+
+    def abandon(self) -> None:
+        self._loss = "its caller has left"
+        self.ended.set()
+
+    async def _take(self, call: Call) -> bool:
         """Returns False if somebody else has the lock."""
         put = self._keyspace.put(self._key, {"owner": self._owner}, self._seconds).provided(nx=True)
         while True:
@@ -83,7 +107,7 @@ class Lease:
                     self.valid_until = valid_until
                     return True
 
-    async def keep(self) -> None:
+    async def _keep(self) -> None:
         """Renews the lease until it is released or lost."""
         period = self._seconds / _RENEWALS_PER_LEASE
         due = self.valid_until - _TRUSTED * self._seconds + period
@@ -103,18 +127,9 @@ class Lease:
             self.valid_until, self.failure = valid_until, None
         if self.loss:
             self.ended.set()
-            await self.delete()
+            await self._delete()
 
-    async def release(self) -> None:
-        """Waits only while the lease lasts. A lost one is deleted by `keep`."""
-        if self.is_held:
-            self._is_released = True
-            self.ended.set()
-            await self.runtime.wait(self.valid_until - monotonic(), self.runtime.start(self.delete))
-        elif not self.runtime.is_inherited:
-            self.ended.set()
-
-    async def delete(self) -> None:
+    async def _delete(self) -> None:
         call, keyspace = self._call(), self._keyspace
         try:
             found = await self._send(call, keyspace.get(self._key)) if self._may_be_granted else None

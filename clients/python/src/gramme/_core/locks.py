@@ -9,7 +9,7 @@ from gramme._arguments import Seconds, seconds, whole_number
 from gramme._core.keyspace import Keyspace
 from gramme._core.lease import Lease
 from gramme._errors import GrammeError, LockBusyError, LockLostError, RequestFailedError
-from gramme._transport.runtime import chance
+from gramme._transport.runtime import Outcome, chance
 
 _FIRST_PAUSE_SECONDS, _MAX_PAUSE_SECONDS = 0.01, 0.25
 
@@ -80,7 +80,7 @@ class Locks:
                 try:
                     if await self._attempt(lease, seems_busy=seems_busy):
                         return Lock(lease)
-                    if monotonic() >= end:
+                    if monotonic() >= end and not runtime.closing.is_set:
                         return None
                 except GrammeError as error:
                     if not error.is_transient or monotonic() >= end:
@@ -96,17 +96,13 @@ class Locks:
         if seems_busy and not await lease.is_free(call):
             return False
         # These requests outlive a cancelled caller, because a grant that nobody sees would stay until it expires.
-        taking = runtime.start(partial(lease.take, call))
-
-        async def give_up() -> None:
-            await runtime.wait(math.inf, taking)
-            await lease.delete()
-
+        taken = Outcome[bool]()
         try:
-            is_taken = await runtime.join(taking)
+            holding = runtime.start(partial(lease.hold, call, taken))
+            await runtime.wait(math.inf, taken, holding)
+            if not taken.is_set:
+                holding.result()  # It was cancelled.
+            return taken.result() and lease.is_held
         except BaseException:
-            runtime.start(give_up)
+            lease.abandon()
             raise
-        if is_taken:
-            runtime.start(lease.keep)
-        return is_taken

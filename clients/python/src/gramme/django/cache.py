@@ -69,7 +69,7 @@ class GrammeCache(BaseCache):
         return [key for key, name in names.items() if not self._set(name, entries[name], ttl)]
 
     def add(self, key: Any, value: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
-        name, data, ttl = self._name(key, version), _encode(value), self._ttl(timeout)
+        name, data, ttl = self._fresh_name(key, version), _encode(value), self._ttl(timeout)
         return bool(
             self._breaker.run(
                 lambda bucket: _store(bucket, name, data, ttl, nx=True) if ttl else not bucket.exists(name)
@@ -79,15 +79,16 @@ class GrammeCache(BaseCache):
     def touch(self, key: Any, timeout: Any = DEFAULT_TIMEOUT, version: int | None = None) -> bool:
         if not (ttl := self._ttl(timeout)):
             return self.delete(key, version)
+        name = self._fresh_name(key, version)
         # A renewal could not shorten the time.
-        return bool(self._breaker.run(lambda bucket: bucket.update(self._name(key, version), lambda data: data, ttl)))
+        return bool(self._breaker.run(lambda bucket: bucket.update(name, lambda data: data, ttl)))
 
     def incr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
         if not isinstance(delta, int):
             raise TypeError(f"delta must be an integer, not {delta!r}")
         change = Change(only_if={"": {"atLeast": -(2**64)}}, increment={"": int(delta)})
         try:
-            return int(self._bucket.open().patch_and_get(self._name(key, version), change))
+            return int(self._bucket.open().patch_and_get(self._fresh_name(key, version), change))
         except (ConditionFailedError, RequestFailedError) as error:
             if error.status not in (409, 412):
                 raise
@@ -127,6 +128,12 @@ class GrammeCache(BaseCache):
         if made.isascii() and len(made) <= _MAX_PLAIN_KEY:
             return f"{self._namespace}={made}"
         return f"{self._namespace}#{sha256(made.encode(errors='surrogatepass')).hexdigest()}"
+
+    def _fresh_name(self, key: Any, version: int | None) -> str:
+        """First deletes an entry that has missed a write, so that nothing builds on what `get` hides."""
+        if self._breaker.is_stale(name := self._name(key, version)):
+            self._discard(name)
+        return name
 
     def _ttl(self, timeout: Any) -> Ttl | None:
         """Returns None for an entry that expires at once."""
