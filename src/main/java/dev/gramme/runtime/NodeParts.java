@@ -218,7 +218,8 @@ final class NodeParts {
                 (to, message) -> environment.bridge().transport().send(to, message));
     }
 
-    private void memberStopped(NodeId member, String error) {
+    private void memberStopped(NodeId member, String received) {
+        String error = Absences.printable(received);
         LOG.warnf("a process of %s has stopped: %s", member, error);
         absences.stopped(member, control.view().bootId(member), error);
     }

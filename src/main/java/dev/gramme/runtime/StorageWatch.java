@@ -29,13 +29,13 @@ final class StorageWatch implements AutoCloseable {
     private final NodeMetrics metrics;
     private final Vertx vertx;
     private final DiskLog diskLog;
+    private final Inodes inodes;
     private final RebuildLog rebuildLog = new RebuildLog(System.nanoTime());
     /** A file system that hangs must not take one worker thread after another. */
     private final AtomicBoolean isAskingDisk = new AtomicBoolean();
 
     private volatile DiskSpace space;
-    private volatile Sensors.Use inodes = Sensors.Use.UNKNOWN;
-    private long readings;
+    private volatile boolean isFull;
     private long timer = -1;
 
     StorageWatch(Path directory, NodeStorage storage, AntiEntropy antiEntropy, NodeMetrics metrics, Vertx vertx) {
@@ -45,6 +45,7 @@ final class StorageWatch implements AutoCloseable {
         this.metrics = metrics;
         this.vertx = vertx;
         this.diskLog = new DiskLog(directory);
+        this.inodes = new Inodes(this::countInodes, System.nanoTime());
         this.space = DiskSpace.of(directory);
     }
 
@@ -54,7 +55,7 @@ final class StorageWatch implements AutoCloseable {
     }
 
     Sensors.Use inodes() {
-        return inodes;
+        return inodes.latest();
     }
 
     void start() {
@@ -62,6 +63,7 @@ final class StorageWatch implements AutoCloseable {
     }
 
     void statusChanged(StorageStatus status) {
+        isFull = status.full();
         diskLog.updateFull(status.full());
     }
 
@@ -91,13 +93,13 @@ final class StorageWatch implements AutoCloseable {
     }
 
     private DiskSpace askDisk() {
-        DiskSpace found = DiskSpace.of(directory);
-        // Counting starts a process, so it is done half as often.
-        if (++readings % 2 == 0) {
-            // XFS and ZFS make inodes from free space, so their counts mean nothing on a full disk.
-            inodes = found.usedPercent() < 99 ? Inodes.of(directory) : Sensors.Use.UNKNOWN;
-        }
-        return found;
+        inodes.update(isFull, System.nanoTime());
+        return DiskSpace.of(directory);
+    }
+
+    /** XFS and ZFS make inodes from free space, so their counts mean nothing on a full disk. */
+    private Sensors.Use countInodes() {
+        return DiskSpace.of(directory).usedPercent() < 99 ? Inodes.of(directory) : Sensors.Use.UNKNOWN;
     }
 
     @Override

@@ -18,7 +18,6 @@ import java.util.function.ToLongFunction;
  * and tasks without progress. They quote the causes that earlier rules have found, but don't depend on any.
  */
 final class SymptomRules {
-
     private static final int MIN_REQUESTS = 5;
     private static final double MAX_FAILED_SHARE = 0.01;
     private static final double MAX_SLOW_SHARE = 0.05;

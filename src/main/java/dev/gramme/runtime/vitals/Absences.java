@@ -67,8 +67,9 @@ public final class Absences {
                 refusal = "";
             }
             bootId = now.bootId;
-            String current = Stream.of(
-                            now.refusal, dispute, now.link.sendsWrongKey() && !now.isUp ? PeerStatus.WRONG_KEY : "")
+            // Anybody can send a batch in a member's name, so it counts only while that member's bridge answers.
+            boolean hasWrongKey = now.link.sendsWrongKey() && now.link.connected() && !now.isUp;
+            String current = Stream.of(now.refusal, dispute, hasWrongKey ? PeerStatus.WRONG_KEY : "")
                     .filter(text -> !text.isEmpty())
                     .findFirst()
                     .orElse("");
@@ -95,11 +96,15 @@ public final class Absences {
     private volatile Optional<String> shutOut = Optional.empty();
 
     public static Message.LastWords lastWords(String error) {
+        return new Message.LastWords(printable(error));
+    }
+
+    /** Returns the error as one short line, which is safe for a log or a terminal. */
+    public static String printable(String error) {
         String line = error.replaceAll("\\p{Cntrl}", " ");
-        return new Message.LastWords(
-                line.codePointCount(0, line.length()) <= MAX_ERROR_CHARS
-                        ? line
-                        : line.substring(0, line.offsetByCodePoints(0, MAX_ERROR_CHARS)));
+        return line.codePointCount(0, line.length()) <= MAX_ERROR_CHARS
+                ? line
+                : line.substring(0, line.offsetByCodePoints(0, MAX_ERROR_CHARS));
     }
 
     /** @param bootId of the member's last known process. The error is forgotten when another one is admitted */

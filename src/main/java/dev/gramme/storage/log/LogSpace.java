@@ -78,7 +78,6 @@ final class LogSpace {
      * does not alternate between full and not full.
      */
     void probe() {
-
         if (!full || System.nanoTime() - fullSinceNanos < FULL_AT_LEAST_NANOS) {
             return;
         }

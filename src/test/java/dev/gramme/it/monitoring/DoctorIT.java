@@ -73,6 +73,8 @@ class DoctorIT {
         for (String node : List.of("n1", "n2", "n3")) {
             DISKS.add(SmallDisk.mount(directory.resolve(node), 1_024));
         }
+        // A node with millions of free inodes seldom counts them.
+        Shell.run("mount", "-o", "remount,nr_inodes=50000", file("n3"));
         Shell.run("gcc", "-shared", "-fPIC", "-o", file("slow.so"), "src/test/resources/monitoring/slow-fsync.c");
         assertThat(Program.run(directory, "tls", "init", file("tls"), "--hosts", "gramme")
                         .status())

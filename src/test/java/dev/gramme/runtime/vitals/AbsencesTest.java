@@ -101,6 +101,21 @@ class AbsencesTest {
     }
 
     @Test
+    void a_stranger_neither_revives_a_stopped_member_nor_replaces_its_error() {
+        see(10, UP);
+        absences.stopped(N2, 1, "the disk failed");
+        see(5, new Sighting(link(false, true), 1, false, true, ""));
+        assertThat(absences.latest()).containsEntry("n2", new Absence("the disk failed", "", false));
+    }
+
+    @Test
+    void an_error_becomes_one_short_line() {
+        assertThat(Absences.printable("a\nb" + "c".repeat(9_000)))
+                .startsWith("a b")
+                .hasSize(600);
+    }
+
+    @Test
     void another_cluster_name_is_a_refusal() {
         ControlCluster cluster = new ControlCluster(3, 3);
         cluster.startAll();

@@ -6,6 +6,8 @@ import dev.gramme.runtime.vitals.Sensors.Use;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +63,30 @@ class MachineSensorsTest {
     void continual_losses_and_collections_count_more_than_one_burst() {
         assertThat(after(900, 950, 1_000, 1_050, 1_100)).isEqualTo(new Vitals.Machine(0.3, 0, 0.05));
         assertThat(after(900, 900, 1_500, 1_500, 1_500)).isEqualTo(new Vitals.Machine(0.2, 0, 0));
+    }
+
+    private static int countsPerHour(Use use, boolean refusesWrites) {
+        AtomicInteger counts = new AtomicInteger();
+        Inodes inodes = new Inodes(
+                () -> {
+                    counts.incrementAndGet();
+                    return use;
+                },
+                0);
+        for (int second = 5; second <= 3_600; second += 5) {
+            inodes.update(refusesWrites, TimeUnit.SECONDS.toNanos(second));
+        }
+        assertThat(inodes.latest()).isEqualTo(use);
+        return counts.get();
+    }
+
+    @Test
+    void inodes_are_counted_often_only_while_few_are_free_or_writes_fail() {
+        Use plenty = new Use(100, 6_500_000);
+        assertThat(countsPerHour(plenty, false)).isEqualTo(6);
+        assertThat(countsPerHour(Use.UNKNOWN, false)).isBetween(7, 15);
+        assertThat(countsPerHour(plenty, true)).isEqualTo(360);
+        assertThat(countsPerHour(new Use(100, 400), false)).isEqualTo(360);
     }
 
     @Test
