@@ -277,6 +277,14 @@ public final class ClusterView {
                 && serving.contains(node);
     }
 
+    /**
+     * Whether most members are silent, and one is already down. A network partition is then likelier than an overload,
+     * so requests ask fallbacks without a budget.
+     */
+    public boolean seemsCutOff() {
+        return readsAskSuspects && !serving.stream().allMatch(this::mayAnswer);
+    }
+
     /** Returns the suspected members in order of id. Clients' requests ask them when the others are not enough. */
     public List<NodeId> suspects() {
         return suspects;

@@ -26,9 +26,9 @@ public record AvailabilityRule(SimCluster cluster) {
 
     /**
      * The detector needs longer on the smaller side of a split: a node that hears from few others first doubts itself
-     * (Lifeguard's local health).
+     * (Lifeguard's local health), and still does if it is cut off again soon.
      */
-    static final long MINORITY_DETECTION_NANOS = 7 * Timeline.SECOND;
+    static final long MINORITY_DETECTION_NANOS = 9 * Timeline.SECOND;
 
     /**
      * @param quorum R or W

@@ -19,7 +19,6 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
@@ -267,8 +266,7 @@ public final class GetOperation extends Operation {
         }
         if (!replicas.isNextOwner(event)) {
             return context.hedging().mayAskFallback(RequestKind.READ, silent.askedNanos, event.nanos())
-                    || Hedging.isCutOffFromOwners(
-                            silent.node, partition, event.cluster().view());
+                    || event.cluster().view().seemsCutOff();
         }
         long underLoadMillis = Math.min(
                 context.hedging().usual(RequestKind.READ).underLoadMillis(event.nanos()),

@@ -402,8 +402,7 @@ public final class ForwardedCommand extends Operation {
     private void timedOut(EventContext event) {
         ForwardAttempt last = candidates.silent().getLast();
         if (context.hedging().mayAskFallback(last.kind, last.sentNanos, event.nanos())
-                || Hedging.isCutOffFromOwners(
-                        last.node, partition, event.cluster().view())) {
+                || event.cluster().view().seemsCutOff()) {
             tryNext(event);
         } else {
             retryNanos = event.nanosIn(context.limits().replicaTimeoutMillis());

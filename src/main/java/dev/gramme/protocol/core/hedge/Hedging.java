@@ -1,6 +1,5 @@
 package dev.gramme.protocol.core.hedge;
 
-import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.EventContext;
 import java.util.EnumMap;
@@ -69,16 +68,6 @@ public final class Hedging {
             paidNanos = nowNanos;
         }
         return true;
-    }
-
-    /**
-     * Whether a request may ask a fallback without a budget. A suspect may only be overloaded, but if all other owners
-     * are down too, a network partition is likelier.
-     */
-    public static boolean isCutOffFromOwners(NodeId silent, int partition, ClusterView view) {
-        return view.suspects().contains(silent)
-                && view.topology().owners(partition).stream()
-                        .allMatch(owner -> owner.equals(silent) || !view.mayAnswer(owner));
     }
 
     /** Notes that another node has answered a request on which {@code silent} is overdue. */

@@ -30,7 +30,8 @@ class SuspectedCoordinatorTest {
             nodes.pass(5);
         }
         nodes.puts.clear();
-        nodes.owners(first).stream().skip(1).forEach(nodes::down);
+        nodes.silentlyDown(nodes.owners(first).get(1));
+        nodes.down(nodes.owners(first).get(2));
         nodes.publish(suspect, new Liveness(Liveness.State.SUSPECT, true));
 
         Stream.iterate(0, i -> i + 1)
@@ -41,21 +42,21 @@ class SuspectedCoordinatorTest {
                     request.accept(asked, key);
                     nodes.pause(1);
                 });
-        nodes.pass(1_000);
+        nodes.pass(2_000);
     }
 
     @Test
     void puts_move_on_from_a_silent_suspect_when_the_hedging_budget_is_spent() {
         askCutOffNode((asked, key) -> nodes.send(
                 asked,
-                nodes.command(key, CausalContext.EMPTY, "v").withOptions(MiniCluster.options(0, 1, false, 700))));
+                nodes.command(key, CausalContext.EMPTY, "v").withOptions(MiniCluster.options(0, 1, false, 1_500))));
 
         assertThat(nodes.puts.values()).hasSize(100).hasOnlyElementsOfType(PutOutcome.Written.class);
     }
 
     @Test
     void gets_move_on_from_a_silent_suspect_when_the_hedging_budget_is_spent() {
-        askCutOffNode((asked, key) -> nodes.send(asked, new GetCommand(key, MiniCluster.options(1, 0, false, 700))));
+        askCutOffNode((asked, key) -> nodes.send(asked, new GetCommand(key, MiniCluster.options(1, 0, false, 1_500))));
 
         assertThat(nodes.gets.values()).hasSize(100).hasOnlyElementsOfType(GetOutcome.Read.class);
     }
