@@ -278,8 +278,8 @@ public final class ClusterView {
     }
 
     /**
-     * Whether most members are silent, and one is already down. A network partition is then likelier than an overload,
-     * so requests ask fallbacks without a budget.
+     * Whether too few members are up for a quorum, and one is already down. A network partition is then likelier than
+     * an overload, so requests ask fallbacks without a budget.
      */
     public boolean seemsCutOff() {
         return readsAskSuspects && !serving.stream().allMatch(this::mayAnswer);

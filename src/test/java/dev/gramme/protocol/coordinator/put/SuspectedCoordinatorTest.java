@@ -31,6 +31,7 @@ class SuspectedCoordinatorTest {
         }
         nodes.puts.clear();
         nodes.silentlyDown(nodes.owners(first).get(1));
+        nodes.publish(nodes.owners(first).get(1), new Liveness(Liveness.State.SUSPECT, true));
         nodes.down(nodes.owners(first).get(2));
         nodes.publish(suspect, new Liveness(Liveness.State.SUSPECT, true));
 
@@ -51,7 +52,10 @@ class SuspectedCoordinatorTest {
                 asked,
                 nodes.command(key, CausalContext.EMPTY, "v").withOptions(MiniCluster.options(0, 1, false, 1_500))));
 
-        assertThat(nodes.puts.values()).hasSize(100).hasOnlyElementsOfType(PutOutcome.Written.class);
+        assertThat(nodes.puts.values())
+                .hasSize(100)
+                .filteredOn(outcome -> !(outcome instanceof PutOutcome.Written))
+                .isEmpty();
     }
 
     @Test
