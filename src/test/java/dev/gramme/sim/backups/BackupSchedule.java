@@ -95,7 +95,12 @@ public final class BackupSchedule {
         List<Catalogue> catalogues =
                 sources.members().stream().map(id -> nodes.get(id).catalogue()).toList();
         MadeBackup backup = new MadeBackup(
-                cluster.timeline().nowNanos(), new TreeMap<>(), new BitSet(), new MergedCatalogue(), catalogues);
+                cluster.timeline().nowNanos(),
+                sources.members(),
+                new TreeMap<>(),
+                new BitSet(),
+                new MergedCatalogue(),
+                catalogues);
         cluster.tampering()
                 .cataloguesToMerge(catalogues)
                 .forEach(each -> backup.buckets().add(after -> MergedCatalogue.page(each, after)));

@@ -2,10 +2,12 @@ package dev.gramme.sim.backups;
 
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.sources.MergedCatalogue;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /**
@@ -16,6 +18,7 @@ import java.util.SortedMap;
  */
 public record MadeBackup(
         long beganNanos,
+        Set<NodeId> sources,
         SortedMap<Key, VersionSet> states,
         BitSet ofAllMembers,
         MergedCatalogue buckets,

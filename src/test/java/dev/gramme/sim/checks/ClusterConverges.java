@@ -34,7 +34,7 @@ public final class ClusterConverges {
     private static final long LIMIT_NANOS = 90 * Timeline.SECOND;
     private static final long POLL_NANOS = Timeline.SECOND / 2;
 
-    /** Transfers and rebuilds take few partitions at a time, so distant sites need longer. */
+    /** Transfers and rebuilds take few partitions at a time, so distant nodes need longer. */
     private static final long ROUND_TRIPS_PER_PARTITION = 4;
 
     private final SimCluster cluster;
@@ -51,11 +51,9 @@ public final class ClusterConverges {
      */
     public List<String> await() {
         Timeline timeline = cluster.timeline();
-        long limitNanos = LIMIT_NANOS
-                + ROUND_TRIPS_PER_PARTITION
-                        * cluster.partitions()
-                        * cluster.sites().roundTripMillis()
-                        * Timeline.MILLI;
+        long roundTripNanos = cluster.sites().roundTripMillis() * Timeline.MILLI
+                + cluster.network().conditions().addedRoundTripNanos();
+        long limitNanos = LIMIT_NANOS + ROUND_TRIPS_PER_PARTITION * cluster.partitions() * roundTripNanos;
         long deadline = timeline.nowNanos() + limitNanos;
         List<String> remaining = remaining();
         while (!remaining.isEmpty() && timeline.nowNanos() < deadline) {

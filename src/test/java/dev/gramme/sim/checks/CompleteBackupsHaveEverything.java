@@ -5,6 +5,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
@@ -47,7 +48,14 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
      * @param majority the size of the majority of owners that held it; 0 if only fewer did
      */
     private record Acknowledged(
-            Key key, Dot dot, Ballot ballot, int w, int majority, long askedNanos, long answeredNanos) {}
+            Key key,
+            NodeId coordinator,
+            Dot dot,
+            Ballot ballot,
+            int w,
+            int majority,
+            long askedNanos,
+            long answeredNanos) {}
 
     private final SimCluster cluster;
     private final SortedMap<Key, List<Acknowledged>> byKey = new TreeMap<>();
@@ -87,6 +95,7 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
         byKey.computeIfAbsent(key, first -> new ArrayList<>())
                 .add(new Acknowledged(
                         key,
+                        written.coordinator(),
                         written.dot(),
                         ballot,
                         w,
@@ -129,7 +138,7 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
         for (Acknowledged write : writes) {
             if (write.answeredNanos < backup.beganNanos() && (isOfAll || write.majority > 0)) {
                 boolean isMissing = !has(saved, write);
-                if (judges(isMissing ? excuse(write) : null) && isMissing) {
+                if (judges(isMissing ? excuse(backup, write) : null) && isMissing) {
                     addFinding(
                             backup,
                             (isOfAll ? "is of all members, but " : "") + "lacks " + write + ": it has " + saved);
@@ -161,13 +170,24 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
                 .covers(value.dot());
     }
 
-    private @Nullable Excuse excuse(Acknowledged write) {
+    private @Nullable Excuse excuse(MadeBackup backup, Acknowledged write) {
+        if (isOnRemovedNodes(backup, write)) {
+            return Excuse.COPIES_LOST;
+        }
         Losses losses = cluster.history().losses();
         if (Bucket.isStrong(write.key) && losses.excuseForStrongKey(write.key) instanceof Excuse lostVotes) {
             return lostVotes;
         }
         return losses.excuseForMissing(
                 write.majority > 0 ? write.majority : write.w, write.askedNanos, write.answeredNanos, nowNanos());
+    }
+
+    /** Nodes that return after a forced removal take sloppy writes until they hear of it, but are no members. */
+    private boolean isOnRemovedNodes(MadeBackup backup, Acknowledged write) {
+        List<NodeId> unread = cluster.history().losses().removed().stream()
+                .filter(node -> !backup.sources().contains(node))
+                .toList();
+        return write.majority == 0 && unread.contains(write.coordinator) && unread.size() >= write.w;
     }
 
     private void checkBuckets(MadeBackup backup) {

@@ -69,10 +69,12 @@ public final class FinalReads {
         return finalStates;
     }
 
-    /** A tiny queue would rightly refuse a read while others are in flight. */
+    /** A tiny queue would rightly refuse a read while others are in flight, or wait for their loop. */
     private void awaitRoom(NodeProcess process) {
         for (int i = 0;
-                i < MAX_PAUSES && cluster.scenario().has(Feature.TINY_QUEUES) && process.requestsInFlight() > 0;
+                i < MAX_PAUSES
+                        && cluster.scenario().has(Feature.TINY_QUEUES)
+                        && (process.requestsInFlight() > 0 || process.unansweredRequests() > 0);
                 i++) {
             advance(PAUSE_NANOS);
         }

@@ -139,6 +139,15 @@ public final class Losses {
         return !lostVotes.isEmpty();
     }
 
+    /** Returns the nodes that have ever been removed by force. */
+    public List<NodeId> removed() {
+        return losses.stream()
+                .filter(loss -> loss.kind == Kind.REMOVED)
+                .map(Loss::node)
+                .distinct()
+                .toList();
+    }
+
     public boolean anyDiskLost() {
         return lostDisks(0, Long.MAX_VALUE) > 0;
     }

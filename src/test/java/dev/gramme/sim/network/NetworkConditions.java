@@ -29,6 +29,11 @@ public record NetworkConditions(
 
     public static final NetworkConditions GOOD = new NetworkConditions(0, 0, 0, 0, false, 1, 0, false);
 
+    /** Returns what high latency adds to a round trip on average. */
+    public long addedRoundTripNanos() {
+        return highLatency ? MIN_HIGH_LATENCY_NANOS + MAX_HIGH_LATENCY_NANOS : 0;
+    }
+
     /** Returns the conditions without their faults. High latency is no fault and stays. */
     public NetworkConditions healed() {
         return new NetworkConditions(0, 0, 0, 0, false, 1, 0, highLatency);

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks that upkeep removes expired items and those of deleted tables, and leaves all others whole. */
 public final class OnlyDueItemsVanish {
-    private static final int MAX_READS = 30;
+    /** One per second, for as long as {@code ClusterConverges} lets an owner be rebuilt. */
+    private static final int MAX_READS = 90;
     /** As in DynamoDB, an item whose time lies more than five years back does not expire. */
     private static final long MAX_AGE_SECONDS = 5 * 365 * 86_400L;
 
