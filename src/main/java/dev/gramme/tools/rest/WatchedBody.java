@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Collects the body of a response, and fails if it stalls. A request's own timeout ends with the headers, so a node that
- * loses power after sending them would block a command forever.
+ * Collects the body of a response, and fails if it stalls. A request's own timeout ends with the headers, so a node
+ * that loses power after sending them would block a command forever.
  */
 @SuppressWarnings("FutureReturnValueIgnored")
 final class WatchedBody implements HttpResponse.BodySubscriber<byte[]> {
