@@ -62,7 +62,7 @@ class HelmChartTest {
 
     @Test
     void a_scheduled_backup_has_a_time_limit_only_if_one_is_set() throws Exception {
-        String job = "--show-only templates/backup.yaml --set backup.to=s3://backups/shop";
+        String job = "--show-only templates/backup.yaml --set generateSecretsOffline=true,backup.to=s3://backups/shop";
 
         assertThat(render(job)).doesNotContain("activeDeadlineSeconds");
         assertThat(render(job + ",backup.deadlineSeconds=21600")).contains("activeDeadlineSeconds: 21600");
