@@ -179,7 +179,8 @@ final class Scalars {
 
     private static GregorianCalendar calendar(String text) {
         String[] parts = text.split(" ", 6);
-        GregorianCalendar time = new GregorianCalendar(TimeZone.getTimeZone(parts[5]));
+        GregorianCalendar time =
+                new GregorianCalendar(TimeZone.getTimeZone(parts[5]), Locale.getDefault(Locale.Category.FORMAT));
         time.setGregorianChange(new Date(Long.parseLong(parts[4])));
         time.setFirstDayOfWeek(Integer.parseInt(parts[1]));
         time.setMinimalDaysInFirstWeek(Integer.parseInt(parts[2]));
