@@ -17,6 +17,8 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members that a backup has found at one moment.
@@ -33,7 +35,8 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
     /** @throws RestClient.RequestFailedException if no node answers at the given URLs */
     static MemberSurvey ofCluster(RestClient given, LongAdder fetched) {
         RingMembers members = RingMembers.findWithOutsiders(given);
-        MemberReport named = report(new BackupSource(given, fetched));
+        BackupSource asked = new BackupSource(given, fetched);
+        MemberReport named = report(asked);
         List<BackupSource> sources = new ArrayList<>();
         List<MemberReport> reports = new ArrayList<>();
         SortedMap<String, String> absences = new TreeMap<>(members.absent());
@@ -50,7 +53,10 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
                 absences.put(member.id(), String.valueOf(e.getMessage()));
             }
         }
-        BackupSources choice = BackupSources.ofCluster(named, reports);
+        List<BackupSource> all =
+                Stream.concat(Stream.of(asked), sources.stream()).toList();
+        reports.replaceAll(report -> withKnownId(report, all));
+        BackupSources choice = BackupSources.ofCluster(withKnownId(named, all), reports);
         sources.removeIf(source -> !choice.members().contains(source.nodeId()));
         if (sources.isEmpty()) {
             throw new RestClient.RequestFailedException(
@@ -58,7 +64,8 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
                     false);
         }
         sources.sort(
-                Comparator.comparing((BackupSource source) -> !source.overview().filters())
+                Comparator.comparing((BackupSource source) -> source.overview().clusterId() == null)
+                        .thenComparing(source -> !source.overview().filters())
                         .thenComparing(source -> !source.nodeId().equals(named.id())));
         return new MemberSurvey(choice, sources, absences);
     }
@@ -67,10 +74,28 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
         RingOwners rings = source.client().get("/v1/cluster/ring", RingOwners.class);
         return new MemberReport(
                 source.nodeId(),
-                source.overview().cluster() + "/"
-                        + Objects.requireNonNullElse(source.overview().clusterId(), ""),
+                identity(source.overview(), source.overview().clusterId()),
                 ring(rings),
                 rings.next() instanceof RingOwners next ? ring(next) : null);
+    }
+
+    private static String identity(BackupOverview node, @Nullable String clusterId) {
+        return node.cluster() + "/" + Objects.requireNonNullElse(clusterId, "");
+    }
+
+    /** A member before 0.6 reports no cluster id, so it gets that of the first node that has one. */
+    private static MemberReport withKnownId(MemberReport report, List<BackupSource> all) {
+        String known = all.stream()
+                .flatMap(source -> Stream.ofNullable(source.overview().clusterId()))
+                .findFirst()
+                .orElse(null);
+        return all.stream()
+                .filter(source -> source.nodeId().equals(report.id()))
+                .map(BackupSource::overview)
+                .filter(node -> node.clusterId() == null && !node.filters())
+                .map(node -> new MemberReport(report.id(), identity(node, known), report.settled(), report.target()))
+                .findFirst()
+                .orElse(report);
     }
 
     /** Zones and weights do not matter to a backup. */
