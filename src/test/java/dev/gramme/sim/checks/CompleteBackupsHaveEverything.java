@@ -185,7 +185,8 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
     /** Nodes that return after a forced removal take sloppy writes until they hear of it, but are no members. */
     private boolean isOnRemovedNodes(MadeBackup backup, Acknowledged write) {
         List<NodeId> unread = cluster.history().losses().removed().stream()
-                .filter(node -> !backup.sources().contains(node))
+                .filter(node -> !backup.sources().contains(node)
+                        || !cluster.rings().settled().members().containsKey(node))
                 .toList();
         return write.majority == 0 && unread.contains(write.coordinator) && unread.size() >= write.w;
     }
