@@ -188,7 +188,7 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
                 .filter(node -> !backup.sources().contains(node)
                         || !cluster.rings().settled().members().containsKey(node))
                 .toList();
-        return write.majority == 0 && unread.contains(write.coordinator) && unread.size() >= write.w;
+        return unread.contains(write.coordinator) && unread.size() >= (write.majority > 0 ? write.majority : write.w);
     }
 
     private void checkBuckets(MadeBackup backup) {
