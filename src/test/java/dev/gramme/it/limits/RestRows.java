@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 final class RestRows {
     /** Operations that read and write no values. */
     static final List<String> WITHOUT_VALUES = List.of("""
+        backupCatalogue history settings upkeep whoami
         clientRing nodeRun
         listDeletes getDelete cancelDelete listBuckets getBucket putBucket clusterStatus members ring load repair
         repairNow scrub scrubNow cancelScrub plan join leave replace remove weight commit cancel backup accessKeys
