@@ -6,6 +6,7 @@ import dev.gramme.cli.TextTable;
 import dev.gramme.runtime.Server;
 import dev.gramme.runtime.log.StartMessages;
 import dev.gramme.runtime.security.NodeCertificates;
+import dev.gramme.runtime.settings.ListenFailure;
 import dev.gramme.runtime.settings.LogStyle;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
@@ -299,7 +300,10 @@ public final class ServerCommand implements Callable<Integer> {
             root = root.getCause();
         }
         if (root instanceof BindException) {
-            return root.getMessage() + ". Choose another port with --http, or stop the program that uses it";
+            // Quarkus calls every such failure "Port already bound".
+            String message = String.valueOf(root.getMessage());
+            return message.replaceFirst("^Port already bound: (\\d+): ", "it can't listen on port $1: ") + ". "
+                    + ListenFailure.remedy(root, Settings.HTTP);
         }
         return root.toString();
     }
