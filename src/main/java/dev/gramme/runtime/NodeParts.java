@@ -154,6 +154,7 @@ final class NodeParts {
         // Timers and background jobs.
         seeds = new SeedResolver(
                 settings.initialMembership().seeds(),
+                settings.names(),
                 addresses -> control.execute(new ControlEvent.SeedsResolved(addresses)));
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
         backupAge = new BackupAge(dataDirectory, vertx);

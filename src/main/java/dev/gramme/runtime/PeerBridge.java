@@ -8,6 +8,8 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.loops.Bridge;
 import dev.gramme.runtime.loops.MessageRouter;
 import dev.gramme.runtime.security.NodeCertificates;
+import dev.gramme.runtime.settings.ListenFailure;
+import dev.gramme.runtime.settings.Settings;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.transport.HostAndPort;
 import dev.gramme.transport.PeerTransport;
@@ -45,7 +47,7 @@ final class PeerBridge implements Bridge, AutoCloseable {
         return transport;
     }
 
-    /** @throws StartRefusedException if the port is in use */
+    /** @throws StartRefusedException if the node can't listen at its address */
     static PeerBridge open(
             ServerSettings settings, NodeCertificates certificates, Vertx vertx, MessageRouter messageRouter) {
         TransportSettings transport = TransportSettings.of(
@@ -57,7 +59,12 @@ final class PeerBridge implements Bridge, AutoCloseable {
             return new PeerBridge(
                     settings.self(),
                     messageRouter,
-                    PeerTransport.open(vertx, transport, messageRouter::received, messageRouter::undeliverable)
+                    PeerTransport.open(
+                                    vertx,
+                                    transport,
+                                    settings.names(),
+                                    messageRouter::received,
+                                    messageRouter::undeliverable)
                             .toCompletionStage()
                             .toCompletableFuture()
                             .get(OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS));
@@ -67,8 +74,7 @@ final class PeerBridge implements Bridge, AutoCloseable {
         } catch (ExecutionException | TimeoutException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new StartRefusedException(
-                    cause.getMessage() + ". Choose another port with --bridge, or stop the program that uses this one",
-                    e);
+                    cause.getMessage() + ". " + ListenFailure.remedy(cause, Settings.BRIDGE), e);
         }
     }
 

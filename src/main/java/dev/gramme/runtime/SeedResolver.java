@@ -1,10 +1,9 @@
 package dev.gramme.runtime;
 
 import dev.gramme.transport.HostAndPort;
-import java.net.InetAddress;
+import dev.gramme.transport.NameService;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,6 +26,7 @@ final class SeedResolver implements AutoCloseable {
 
     private static final Logger LOG = Logger.getLogger("gramme");
     private final List<HostAndPort> configured;
+    private final NameService names;
     private final Consumer<List<String>> changed;
     private final Map<HostAndPort, List<String>> addresses = new TreeMap<>();
     private final ScheduledExecutorService thread;
@@ -37,8 +37,9 @@ final class SeedResolver implements AutoCloseable {
      * @param changed receives the addresses of all seeds (host:port, sorted) whenever they change, on this object's
      *     thread
      */
-    SeedResolver(List<HostAndPort> configured, Consumer<List<String>> changed) {
+    SeedResolver(List<HostAndPort> configured, NameService names, Consumer<List<String>> changed) {
         this.configured = List.copyOf(configured);
+        this.names = names;
         this.changed = changed;
         this.thread = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().name("gramme-seeds").daemon().factory());
@@ -88,8 +89,8 @@ final class SeedResolver implements AutoCloseable {
         }
     }
 
-    private static List<String> lookUp(HostAndPort seed) throws UnknownHostException {
-        return Arrays.stream(InetAddress.getAllByName(seed.host()))
+    private List<String> lookUp(HostAndPort seed) throws UnknownHostException {
+        return names.find(seed.host()).stream()
                 .map(address -> new HostAndPort(address.getHostAddress(), seed.port()).toString())
                 .toList();
     }

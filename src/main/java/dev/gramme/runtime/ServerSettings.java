@@ -25,6 +25,7 @@ import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.transport.HostAndPort;
+import dev.gramme.transport.NameService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -80,6 +81,10 @@ record ServerSettings(
         boolean plainToo,
         @Nullable AccessKey firstKey,
         StorageSettings storage) {
+
+    NameService names() {
+        return followed == null ? NameService.SYSTEM : followed.names();
+    }
 
     /**
      * Derives the settings of each part.

@@ -8,9 +8,7 @@ import io.vertx.core.WorkerExecutor;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,11 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class Connector {
     /** The most simultaneous lookups; others wait. */
     private static final int MAX_LOOKUPS = 4;
-
-    /** Looks up the address of a host. It may block. */
-    interface NameService {
-        InetAddress find(String host) throws UnknownHostException;
-    }
 
     private final NetClient client;
     private final NameService names;
@@ -61,7 +54,7 @@ final class Connector {
         if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
             return client.connect(address.port(), host);
         }
-        return lookups.executeBlocking(() -> names.find(host), false)
+        return lookups.executeBlocking(() -> names.find(host).getFirst(), false)
                 .compose(found ->
                         client.connect(SocketAddress.inetSocketAddress(new InetSocketAddress(found, address.port()))));
     }

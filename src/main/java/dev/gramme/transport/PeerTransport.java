@@ -12,7 +12,6 @@ import io.vertx.core.impl.VertxInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -68,7 +67,12 @@ public final class PeerTransport implements AutoCloseable {
     private volatile int port;
     private @Nullable Future<Void> stopped;
 
-    private PeerTransport(VertxInternal vertx, TransportSettings settings, Receiver receiver, Undelivered undelivered) {
+    private PeerTransport(
+            VertxInternal vertx,
+            TransportSettings settings,
+            NameService names,
+            Receiver receiver,
+            Undelivered undelivered) {
         this.settings = settings;
         this.messageReceiver = new MessageReceiver(receiver, counts);
         this.undelivered = undelivered;
@@ -79,7 +83,7 @@ public final class PeerTransport implements AutoCloseable {
                 ? null
                 : new TlsConnections(
                         settings.tls(), vertx.getInternalWorkerPool().executor());
-        this.connector = new Connector(vertx, client, InetAddress::getByName, tls, settings.plainToo());
+        this.connector = new Connector(vertx, client, names, tls, settings.plainToo());
         this.loops = createLoops(contextsOf(vertx));
         this.peers = new Peers(settings.self(), loops);
         this.unidentifiedPeers = new UnidentifiedPeers(loops.getFirst());
@@ -121,8 +125,13 @@ public final class PeerTransport implements AutoCloseable {
      */
     public static Future<PeerTransport> open(
             Vertx vertx, TransportSettings settings, Receiver receiver, Undelivered undelivered) {
-        PeerTransport transport = new PeerTransport((VertxInternal) vertx, settings, receiver, undelivered);
-        return transport.listen();
+        return open(vertx, settings, NameService.SYSTEM, receiver, undelivered);
+    }
+
+    /** The same for peers whose hosts are looked up in another way. */
+    public static Future<PeerTransport> open(
+            Vertx vertx, TransportSettings settings, NameService names, Receiver receiver, Undelivered undelivered) {
+        return new PeerTransport((VertxInternal) vertx, settings, names, receiver, undelivered).listen();
     }
 
     /** Returns the port on which the bridge listens. */

@@ -13,6 +13,7 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Supplier;
@@ -39,7 +40,7 @@ class ConnectorTest {
     void a_slow_name_service_blocks_neither_the_event_loop_nor_other_connections() {
         Connector connector = connector(host -> {
             awaitAnswer();
-            return InetAddress.getByAddress(host, HERE);
+            return List.of(InetAddress.getByAddress(host, HERE));
         });
         Future<NetSocket> byName = onLoop(() -> connector.connect(at("n2.example")));
 
@@ -52,7 +53,7 @@ class ConnectorTest {
 
     @Test
     void a_connection_keeps_the_name_of_its_host() {
-        Connector connector = connector(host -> InetAddress.getByAddress(host, HERE));
+        Connector connector = connector(host -> List.of(InetAddress.getByAddress(host, HERE)));
 
         NetSocket socket = Node.join(onLoop(() -> connector.connect(at("n2.example"))));
 
@@ -72,7 +73,7 @@ class ConnectorTest {
         assertEquals("n2.example: Name or service not known", failure.getCause().getMessage());
     }
 
-    private Connector connector(Connector.NameService names) {
+    private Connector connector(NameService names) {
         return new Connector(vertx, vertx.createNetClient(), names, null, false);
     }
 

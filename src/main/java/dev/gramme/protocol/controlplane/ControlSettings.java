@@ -98,7 +98,7 @@ public record ControlSettings(
     /** For operators: what it may mean that the other members receive our messages and none of them answers. */
     public String unansweredWarning() {
         return "the other members can be reached, but none ever answered " + self + ": is " + bridge
-                + " its address in their lists of members too, or is another node with this id already running"
-                + " elsewhere?";
+                + " its address in their lists of members and in their DNS too, or is another node with this id"
+                + " already running elsewhere?";
     }
 }

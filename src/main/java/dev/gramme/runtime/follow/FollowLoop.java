@@ -42,6 +42,9 @@ public final class FollowLoop implements AutoCloseable {
     /** A plan for a large ring takes seconds, so a refused one is not made again at once. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How often the node looks for {@link StuckPods}. */
+    private static final int OBSERVATIONS_PER_CHECK = 3;
+
     private final SizeSource source;
     private final PodObserver observer;
     private final ControlLoop control;
@@ -53,6 +56,9 @@ public final class FollowLoop implements AutoCloseable {
     private volatile FollowDecision decision = FollowDecision.NONE;
     private volatile Optional<Objection> ringObstacle = Optional.empty();
     private volatile Optional<Objection> readyObstacle = Objection.of("this node has not read the size yet");
+
+    // Only this class's thread uses it.
+    private long observations;
 
     // Only the control loop uses these two.
     private boolean isCommitting;
@@ -79,6 +85,12 @@ public final class FollowLoop implements AutoCloseable {
             WantedSize read = source.read();
             size = read.pods();
             control.execute(new ControlEvent.PodObserved(observer.observe(read, wasTerminating)));
+            if (read.isKnown() && ++observations % OBSERVATIONS_PER_CHECK == 0) {
+                List<NodeId> absent = observer.absentPods(read.pods());
+                if (!absent.isEmpty()) {
+                    source.replaceIfStuck(absent);
+                }
+            }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {

@@ -1,7 +1,9 @@
 package dev.gramme.runtime.follow;
 
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.follow.PodObservation;
+import dev.gramme.protocol.controlplane.follow.PodSet;
 import dev.gramme.protocol.controlplane.follow.WantedSize;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -10,6 +12,8 @@ import dev.gramme.storage.NodeStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.jboss.logging.Logger;
 
 /**
@@ -50,6 +54,16 @@ public final class PodObserver {
         boolean isEmpty =
                 storage.storedBytes() == 0 && storage.hints().counts().isEmpty() && loops.changesLagMillis() == 0;
         return new PodObservation(size, isTerminating, isComplete, isEmpty, freeBytes());
+    }
+
+    /** The wanted pods that this node does not see running. */
+    List<NodeId> absentPods(int size) {
+        List<NodeId> absent = new ArrayList<>(PodSet.of(self).wanted(size));
+        absent.remove(self);
+        ring.cluster().members().stream()
+                .filter(member -> member.liveness() == Liveness.State.UP)
+                .forEach(member -> absent.remove(member.id()));
+        return absent;
     }
 
     private long freeBytes() {

@@ -3,8 +3,10 @@ package dev.gramme.runtime.follow;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.follow.PodSet;
 import dev.gramme.protocol.controlplane.follow.WantedSize;
+import dev.gramme.transport.NameService;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -17,6 +19,14 @@ public interface SizeSource {
 
     /** May block for a few seconds. A failure is part of the result. */
     WantedSize read() throws InterruptedException;
+
+    /** Finds the hosts of the other nodes. */
+    default NameService names() {
+        return NameService.SYSTEM;
+    }
+
+    /** Has the platform recreate those of these nodes that are {@linkplain StuckPods stuck}. May block for seconds. */
+    default void replaceIfStuck(List<NodeId> absent) throws InterruptedException {}
 
     /**
      * @param setting the value of {@code --follow}
@@ -41,6 +51,7 @@ public interface SizeSource {
                             + " KUBERNETES_SERVICE_PORT are set. Elsewhere, use --follow FILE");
         }
         URI apiServer = URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
-        return new StatefulSetScale(apiServer, Path.of("/var/run/secrets/kubernetes.io/serviceaccount"), pods.name());
+        Path account = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
+        return new StatefulSet(new KubernetesApi.OverHttps(apiServer, account), self);
     }
 }

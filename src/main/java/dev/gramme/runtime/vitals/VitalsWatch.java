@@ -116,7 +116,8 @@ public final class VitalsWatch implements AutoCloseable {
                 .findAny()
                 .map(own -> self + " is not ready, because it reaches most other members but hears nothing from them."
                         + " Allow inbound connections to " + own.bridge() + " in the firewall or network policy, or"
-                        + " correct this address with --advertise");
+                        + " correct this address with --advertise. If the node has just moved, a DNS cache may still"
+                        + " have its old address");
     }
 
     /** See {@link Absences#shutOut}. */

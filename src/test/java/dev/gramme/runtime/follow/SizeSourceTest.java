@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.ring.NodeId;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,9 +40,11 @@ class SizeSourceTest {
             502 | Bad Gateway                                       | -1
             503 | ''                                                | -1
             """)
-    void only_a_clear_answer_of_the_api_server_is_a_size(int status, String body, int size) {
-        StatefulSetScale scale = new StatefulSetScale(URI.create("https://127.0.0.1"), directory, "gramme");
-        assertThat(scale.sizeIn(status, body).pods()).isEqualTo(size);
+    void only_a_clear_answer_of_the_api_server_is_a_size(int status, String body, int size) throws Exception {
+        FakeApiServer api = new FakeApiServer();
+        api.answer("scale", status, body);
+
+        assertThat(new StatefulSet(api, SELF).read().pods()).isEqualTo(size);
     }
 
     @ParameterizedTest

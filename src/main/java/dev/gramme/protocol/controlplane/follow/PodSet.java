@@ -48,7 +48,7 @@ public record PodSet(String name) {
         return ordinal(id) >= 0;
     }
 
-    List<NodeId> wanted(int size) {
+    public List<NodeId> wanted(int size) {
         return IntStream.range(0, size).mapToObj(this::pod).toList();
     }
 

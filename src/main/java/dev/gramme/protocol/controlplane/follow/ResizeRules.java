@@ -230,7 +230,9 @@ final class ResizeRules {
     private static Optional<Objection> obstacle(NodeId node, Situation situation) {
         PodStatus answer = situation.answers().get(node);
         if (!situation.cluster().isPresent(node, answer)) {
-            return Objection.of(node + " is not running, or can't be reached");
+            return Objection.of(
+                    node + " is not running, or can't be reached. If its pod can't start and you have corrected"
+                            + " the cause, delete the pod");
         }
         if (answer == null) {
             return Objection.of(node + " runs an older version. Upgrade it");
