@@ -15,6 +15,7 @@ import java.util.List;
  * @param partitions the number of all partitions
  * @param unreadable partitions with fewer than R nodes to read from, fallbacks included
  * @param unwritable partitions with fewer than W nodes to write to, fallbacks included
+ * @param ownerless partitions that only fallbacks could be read from
  * @param belowN partitions with an owner that is not live
  * @param suspects members, present or joining, that have missed a ping but are not considered down yet, in order of id
  * @param down members that are down, in order of id
@@ -24,6 +25,7 @@ record QuorumAvailability(
         int partitions,
         int unreadable,
         int unwritable,
+        int ownerless,
         int belowN,
         List<NodeId> suspects,
         List<NodeId> down,
@@ -32,12 +34,14 @@ record QuorumAvailability(
     static QuorumAvailability of(ClusterView view, int r, int w) {
         int unreadable = 0;
         int unwritable = 0;
+        int ownerless = 0;
         int belowN = 0;
         int partitions = view.ring().partitions();
         for (int partition = 0; partition < partitions; partition++) {
             PreferenceList reads = view.forReads(partition);
             unreadable += reads.entries().size() < r ? 1 : 0;
             unwritable += view.forWrites(partition).entries().size() < w ? 1 : 0;
+            ownerless += reads.primaryCount() == 0 ? 1 : 0;
             belowN += reads.primaryCount() < view.ring().ownersPerPartition() ? 1 : 0;
         }
         List<NodeId> suspects = new ArrayList<>();
@@ -55,7 +59,7 @@ record QuorumAvailability(
                 case DOWN -> down.add(id);
             }
         }
-        return new QuorumAvailability(partitions, unreadable, unwritable, belowN, suspects, down, readOnly);
+        return new QuorumAvailability(partitions, unreadable, unwritable, ownerless, belowN, suspects, down, readOnly);
     }
 
     static String names(List<NodeId> nodes) {

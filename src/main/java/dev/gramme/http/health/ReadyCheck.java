@@ -29,7 +29,8 @@ import org.eclipse.microprofile.health.Readiness;
  * <p>After its start, a node also waits for the following, but for 30 seconds at most:
  *
  * <ul>
- *   <li>It can reach a sloppy quorum of the default R and W for every partition.
+ *   <li>It can reach a sloppy quorum of the default R and W for every partition, and one of its owners. Fallbacks
+ *       alone would report existing keys as missing.
  *   <li>A majority has confirmed its ring, which requests with a strict quorum need.
  *   <li>In a new cluster, the other members have finished starting. After a restart, they have delivered their hints.
  * </ul>
@@ -86,7 +87,7 @@ public class ReadyCheck implements HealthCheck {
         boolean inRing = view.takesRequests(node.id());
         BucketProperties defaults = BucketProperties.defaults("any", view.ring().replicas());
         QuorumAvailability quorums = QuorumAvailability.of(view, defaults.r(), defaults.w());
-        boolean reachesQuorums = quorums.unreadable() == 0 && quorums.unwritable() == 0;
+        boolean reachesQuorums = quorums.unreadable() == 0 && quorums.unwritable() == 0 && quorums.ownerless() == 0;
         RebuildStatus rebuild = antiEntropy.rebuild();
         if (!rebuild.isDone()) {
             answer.withData("rebuild", rebuild.progress());

@@ -14,4 +14,16 @@ class QuorumAvailabilityTest {
         cluster.down(cluster.ids.getLast());
         assertThat(QuorumAvailability.of(cluster.view(), 2, 2).belowN()).isEqualTo(cluster.ring.partitions());
     }
+
+    /** A restarted node that has heard of one other node has a sloppy quorum, but may have no copy of a key. */
+    @Test
+    void two_of_five_nodes_make_every_sloppy_quorum_but_do_not_own_every_partition() {
+        MiniCluster cluster = new MiniCluster(5, 3);
+        cluster.ring.owners().getFirst().forEach(cluster::down);
+
+        QuorumAvailability quorums = QuorumAvailability.of(cluster.view(), 2, 2);
+
+        assertThat(quorums.unreadable()).isZero();
+        assertThat(quorums.ownerless()).isPositive();
+    }
 }
