@@ -201,6 +201,12 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void status_shows_a_node_that_was_stopped_outside_the_ring_as_left() {
+        answerWithStatuses(CHANGING.replace("\"partitionsAfter\":64", "\"partitionsAfter\":0"));
+        assertThat(cluster("status").out()).containsPattern("n2 +left ").doesNotContain("restarting");
+    }
+
+    @Test
     void status_shows_the_problems_of_members() {
         answerWithStatuses(SETTLED.replace("{\"id\":\"n1\",", "{\"id\":\"n1\",\"problem\":\"it has another key\","));
         assertThat(cluster("status").out()).contains("problem with n1: it has another key");

@@ -121,12 +121,13 @@ final class StatusText {
     }
 
     private static String state(Member member) {
+        boolean wasStopped = member.standing().equals("leaving-for-restart")
+                && Objects.requireNonNullElse(member.problem(), "").isEmpty();
+        if (wasStopped && !member.inRing() && member.partitionsAfter() == 0) {
+            return "left";
+        }
         return member.liveness()
-                + (member.standing().equals("leaving-for-restart")
-                                && Objects.requireNonNullElse(member.problem(), "")
-                                        .isEmpty()
-                        ? ", restarting"
-                        : "")
+                + (wasStopped ? ", restarting" : "")
                 + (member.writable() ? "" : ", read-only")
                 + (member.inRing() ? "" : ", not in the ring");
     }

@@ -183,8 +183,12 @@ function row(member, seenBy, timeline, colours, chosen, point) {
 }
 
 function state(member) {
+  const wasStopped = member.standing === 'leaving-for-restart' && !member.problem;
+  if (wasStopped && !member.inRing && !member.partitionsAfter) {
+    return html`<span class="state">left</span>`;
+  }
   const words = [
-    member.standing === 'leaving-for-restart' && !member.problem ? 'restarting' : member.liveness,
+    wasStopped ? 'restarting' : member.liveness,
     ...(member.inRing ? [] : ['not in the ring']),
     ...(member.writable ? [] : ['read-only']),
   ].join(', ');
