@@ -5,6 +5,7 @@ import dev.gramme.tools.rest.RestClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -17,8 +18,9 @@ public final class ConnectionFlags implements RestClient.Authentication {
             splitSynopsisLabel = ",",
             descriptionKey = "GRAMME_URL",
             description = "Addresses of nodes, separated by commas. If one can't be reached, the next one is"
-                    + " tried.%nDefault: $GRAMME_URL, or else http://127.0.0.1:8080")
-    private List<String> givenUrls = List.of("http://127.0.0.1:8080");
+                    + " tried.%nDefault: $GRAMME_URL, or else the node that is installed on this machine, or else"
+                    + " http://127.0.0.1:8080")
+    private @Nullable List<String> givenUrls;
 
     @Option(
             names = "--ca",
@@ -45,7 +47,18 @@ public final class ConnectionFlags implements RestClient.Authentication {
     private @Nullable Path certificate;
 
     public RestClient newClient() {
-        return new RestClient(() -> givenUrls, this);
+        return new RestClient(this::urls, this);
+    }
+
+    private List<String> urls() {
+        return givenUrls != null
+                ? givenUrls
+                : List.of(installed().map(InstalledNode::url).orElse("http://127.0.0.1:8080"));
+    }
+
+    /** Empty if a URL is given, so that the installed node's key goes to no other cluster. */
+    private Optional<InstalledNode> installed() {
+        return givenUrls == null ? InstalledNode.find() : Optional.empty();
     }
 
     @Override
@@ -55,18 +68,28 @@ public final class ConnectionFlags implements RestClient.Authentication {
         }
         String variable = EnvironmentDefaults.get(System.getenv(), "GRAMME_KEY");
         // --cert overrides GRAMME_KEY, because a node that gets both uses the secret.
-        if (!basic.isEmpty() || variable == null || certificate != null) {
+        if (!basic.isEmpty() || certificate != null) {
             return basic;
         }
-        return "Bearer " + OwnSecret.ofVariable(variable);
+        if (variable != null) {
+            return "Bearer " + OwnSecret.ofVariable(variable);
+        }
+        return installed()
+                .map(InstalledNode::key)
+                .map(file -> "Bearer " + OwnSecret.ofFlag(file.toString()))
+                .orElse(basic);
     }
 
     @Override
     public @Nullable Path authorities() {
-        Path besideCertificate = certificate == null ? null : certificate.resolve(CertificateFiles.AUTHORITIES);
-        return authorities == null && besideCertificate != null && Files.exists(besideCertificate)
-                ? besideCertificate
-                : authorities;
+        if (authorities != null) {
+            return authorities;
+        }
+        return Optional.ofNullable(certificate)
+                .map(directory -> directory.resolve(CertificateFiles.AUTHORITIES))
+                .filter(Files::exists)
+                .or(() -> installed().map(InstalledNode::authorities))
+                .orElse(null);
     }
 
     @Override
