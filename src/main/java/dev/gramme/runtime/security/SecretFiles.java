@@ -24,6 +24,10 @@ public final class SecretFiles {
 
     /** Whether every user of this machine can read the file. False if the system does not tell. */
     public static boolean isPublic(Path file) {
+        // Docker's secrets are visible only inside their container, whose user could not read them otherwise.
+        if (file.startsWith("/run/secrets") && Files.exists(Path.of("/.dockerenv"))) {
+            return false;
+        }
         try {
             return Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ);
         } catch (IOException | UnsupportedOperationException e) {

@@ -94,15 +94,19 @@ public final class DataDirectory implements AutoCloseable {
             return directory;
         } catch (IOException failure) {
             throw new DataDirectoryException(
-                    "The data directory " + root + " can't be used: " + failure + ". "
-                            + (StoreFailure.of(failure) == StoreFailure.UNREADABLE
-                                    ? StoreFailure.remedy(failure)
-                                    : "Check that it is on a disk with free space, and that this user may write there")
-                            + ".",
+                    "The data directory " + root + " can't be used: " + failure + ". " + remedy(root, failure) + ".",
                     failure);
         } finally {
             closeQuietly(lock);
         }
+    }
+
+    private static String remedy(Path root, IOException failure) {
+        if (StoreFailure.of(failure) == StoreFailure.UNREADABLE) {
+            return StoreFailure.remedy(failure);
+        }
+        return Ownership.remedy(root, failure)
+                .orElse("Check that it is on a disk with free space, and that this user may write there");
     }
 
     /**
