@@ -3,6 +3,7 @@
 #
 #   docker compose -f deploy/compose.yaml up --build
 #   docker compose -f deploy/compose.yaml --profile grow up -d n6
+#   docker compose -f deploy/compose.yaml --profile grow down
 #
 # Nodes answer on https://localhost:8081 to https://localhost:8086.
 name: gramme
@@ -19,8 +20,6 @@ x-node: &node
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
   mem_limit: 1g
-  ulimits:
-    nofile: 65536
   secrets:
     # Docker keeps the owner and the mode of the files, so the container's user must be able to read them.
     - tls.crt
@@ -49,6 +48,10 @@ x-environment: &environment
   GRAMME_DURABILITY: sync
   GRAMME_TLS: /run/secrets
   GRAMME_FIRST_KEY_FILE: /run/secrets/first.key
+  # For commands that you run with "docker compose exec".
+  GRAMME_URL: https://localhost:8080
+  GRAMME_CA: /run/secrets/ca.crt
+  GRAMME_KEY: /run/secrets/first.key
 
 services:
   n1:

@@ -56,13 +56,12 @@ make_debian_package() {
   local package=$work/package glibc committed
   glibc=$(needed_glibc "$tree")
   committed=$(date -u --date "@$SOURCE_DATE_EPOCH" +%Y%m%d%H%M%S)
-  mkdir -p "$package"/{DEBIAN,etc/gramme,lib/systemd/system,opt,usr/bin,usr/share/doc/gramme}
+  mkdir -p "$package"/{DEBIAN,etc/gramme,lib/systemd/system,opt,usr/bin,usr/share/{doc/,}gramme}
   mv "$tree" "$package/opt/gramme"
   ln -s /opt/gramme/gramme "$package/usr/bin/gramme"
   cp "$root/LICENSE" "$package/usr/share/doc/gramme/copyright"
   cp "$root"/deploy/systemd/*.{service,timer} "$package/lib/systemd/system"
-  cp "$sources/gramme.env" "$root/deploy/systemd/backup.env" "$package/etc/gramme"
-  printf '/etc/gramme/%s\n' gramme.env backup.env >"$package/DEBIAN/conffiles"
+  cp "$sources/gramme.env" "$root/deploy/systemd/backup.env" "$package/usr/share/gramme"
   install -m 755 "$sources"/deb/{postinst,postrm,prerm} "$package/DEBIAN"
   (cd "$package" && find lib opt usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)
   # With a tilde, a snapshot sorts before its release. A statically linked executable needs no particular glibc.
@@ -70,7 +69,6 @@ make_debian_package() {
     -e "s/@LIBC@/libc6${glibc:+ (>= $glibc)}/" -e "s/@KIBIBYTES@/$(du -sk --apparent-size "$package" | cut -f 1)/" \
     "$sources/deb/control" >"$package/DEBIAN/control"
   normalise "$package"
-  chmod 600 "$package/etc/gramme/backup.env" # The operator adds credentials for S3.
   dpkg-deb --root-owner-group -Zgzip "-z${GZIP_LEVEL:-6}" --build "$package" "$1" >/dev/null
 }
 

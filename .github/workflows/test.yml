@@ -36,3 +36,46 @@ jobs:
         working-directory: clients/python
       # With CI set, tests fail without the optional tools that only .ci/run installs.
       - run: env -u CI ./gramme test
+
+  deployment:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    env:
+      DEPLOY_EXEC: env
+      DEPLOY_LOAD_IMAGE: kind load docker-image --name gramme
+      DEPLOY_MACHINES: m1 m2 m3
+      DEPLOY_ON: docker exec -i
+      DEPLOY_BOOT: docker restart
+    steps:
+      - uses: actions/checkout@v5
+      - uses: graalvm/setup-graalvm@v1
+        with:
+          distribution: graalvm-community
+          java-version: 25
+          set-java-home: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: azure/setup-helm@v4
+      - uses: helm/kind-action@v1
+        with:
+          cluster_name: gramme
+      - run: ./gramme native -Dnative.optimisation=-Ob
+      - name: Start three Debian machines
+        run: |
+          docker build --tag machine - <<'END'
+          FROM debian:12
+          RUN apt-get update && apt-get install -y --no-install-recommends systemd-sysv dbus curl openssl procps
+          RUN rm /usr/sbin/policy-rc.d
+          STOPSIGNAL SIGRTMIN+3
+          CMD ["/bin/sh", "-c", "mount --make-rshared / && exec /sbin/init"]
+          END
+          docker network create machines
+          for name in $DEPLOY_MACHINES; do
+            docker run --detach --privileged --tmpfs /run --network machines --name "$name" --hostname "$name" machine
+          done
+      - run: .ci/deployment
+      - if: startsWith(github.ref, 'refs/tags/')
+        run: .ci/deployment -Dit.test=ChartOperations

@@ -80,8 +80,8 @@ spec:
             - {name: GRAMME_DATA, value: /var/lib/gramme}
             - {name: GRAMME_CLUSTER, value: "kubernetes"}
             - {name: GRAMME_FOLLOW, value: statefulset/gramme}
-            # The headless service: one name for all nodes, including those added later.
-            - {name: GRAMME_SEEDS, value: "gramme-nodes:7800"}
+            # The headless service names all nodes, but DNS may be slow to tell. The API server knows the first pod at once.
+            - {name: GRAMME_SEEDS, value: "gramme-nodes:7800,gramme-0.gramme-nodes:7800"}
             - {name: GRAMME_PARTITIONS, value: "256"}
             - {name: GRAMME_TLS, value: /etc/gramme/tls}
             - {name: GRAMME_FIRST_KEY_FILE, value: /etc/gramme/tls/first.key}
@@ -97,9 +97,9 @@ spec:
           # A node first replays its log, and a new one looks for its cluster. This allows five minutes.
           startupProbe:
             httpGet: {path: /q/health/started, port: http, scheme: HTTPS}
-            periodSeconds: 2
+            periodSeconds: 1
             timeoutSeconds: 2
-            failureThreshold: 150
+            failureThreshold: 300
             terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: {path: /q/health/live, port: http, scheme: HTTPS}
@@ -110,9 +110,9 @@ spec:
             terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: {path: /q/health/ready, port: http, scheme: HTTPS}
-            periodSeconds: 2
+            periodSeconds: 1
             timeoutSeconds: 2
-            failureThreshold: 3
+            failureThreshold: 5
           resources:
             limits:
               memory: 1Gi

@@ -1,13 +1,14 @@
 # The number of pods. The cluster moves its data when you change it. Use a multiple of the number of zones.
 pods: 3
 
-# Build the image from src/main/docker, and push it to a registry that your cluster can reach.
+# A release's chart names the image of that release. In a checkout, build one from src/main/docker, and push it to a
+# registry that your cluster can reach.
 image:
   repository: gramme
   tag: native
   pullPolicy: IfNotPresent
   pullSecrets: []
-  # The image's user: 1001 in the native images, 185 in the JVM image. With null, the platform chooses one.
+  # The pods' user, for either image. Do not change it for existing volumes. With null, the platform chooses one.
   user: 1001
 
 # Except for wantedReplicas, these apply when the cluster is created. Do not change them afterwards.
@@ -72,6 +73,10 @@ service:
 # How long a pod may take to hand off its data when the cluster shrinks. An ordinary restart takes seconds.
 terminationGracePeriodSeconds: 21600
 
+# Lets the nodes delete pods of this release that can't start and whose template you have corrected since. Without that,
+# the rollout waits until you delete them.
+replaceStuckPods: true
+
 # If true, two pods never share a host, and a pod without a host of its own stays pending.
 distinctHosts: false
 nodeSelector: {}
@@ -122,6 +127,14 @@ backup:
   resources:
     requests: {cpu: 200m, memory: 1Gi}
     limits: {memory: 1Gi}
+
+# A job for restores, which runs only when you start it: docs/operate/kubernetes.md. It takes its volume, credentials and
+# resources from "backup".
+restore:
+  # Like backup.to. Empty for no job.
+  from: ""
+  # Further arguments of "gramme restore", such as [--at, "2026-01-01 10:00"].
+  args: []
 
 # See docs/operate/monitoring.md. The pod monitor and the alerts need the Prometheus Operator.
 monitoring:

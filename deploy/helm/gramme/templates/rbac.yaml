@@ -7,7 +7,13 @@ metadata:
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 ---
-# The nodes may read the size of their own StatefulSet, and nothing else.
+{{- $name := include "gramme.name" . }}
+{{- $pods := list }}
+{{- range until (max 32 .Values.pods | int) }}
+{{- $pods = append $pods (printf "%s-%d" $name .) }}
+{{- end }}
+# The nodes read the size of their own StatefulSet and the addresses of its pods, and delete pods that are stuck with an
+# outdated template. A Role can select objects only by name, so this one leaves room for "kubectl scale".
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -15,9 +21,14 @@ metadata:
   labels: {{ include "gramme.labels" . }}
 rules:
   - apiGroups: [apps]
-    resources: [statefulsets/scale]
-    resourceNames: [{{ include "gramme.name" . }}]
+    resources: [statefulsets, statefulsets/scale]
+    resourceNames: [{{ $name }}]
     verbs: [get]
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: [
+      {{- join ", " $pods | wrap 114 | nindent 6 }}]
+    verbs: [get{{ if ne (toString .Values.replaceStuckPods) "false" }}, delete{{ end }}]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

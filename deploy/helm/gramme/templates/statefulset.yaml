@@ -89,9 +89,10 @@ spec:
             - {name: GRAMME_DATA, value: /var/lib/gramme}
             - {name: GRAMME_CLUSTER, value: {{ quote .Values.cluster.name }}}
             - {name: GRAMME_FOLLOW, value: statefulset/{{ include "gramme.name" . }}}
-            # The headless service: one name for all nodes, including those added later.
+            # The headless service names all nodes, but DNS may be slow to tell. The API server knows the first pod at once.
             {{- if not (.Values.env).GRAMME_SEEDS }}
-            - {name: GRAMME_SEEDS, value: "{{ include "gramme.name" . }}-nodes:{{ .Values.ports.bridge }}"}
+            {{- $nodes := printf "%s-nodes:%v" (include "gramme.name" .) .Values.ports.bridge }}
+            - {name: GRAMME_SEEDS, value: "{{ $nodes }},{{ include "gramme.name" . }}-0.{{ $nodes }}"}
             {{- end }}
             - {name: GRAMME_PARTITIONS, value: "{{ .Values.cluster.partitions }}"}
             {{- with .Values.cluster.wantedReplicas }}
@@ -125,9 +126,9 @@ spec:
           # A node first replays its log, and a new one looks for its cluster. This allows five minutes.
           startupProbe:
             httpGet: {path: /q/health/started, port: http, scheme: HTTPS}
-            periodSeconds: 2
+            periodSeconds: 1
             timeoutSeconds: 2
-            failureThreshold: 150
+            failureThreshold: 300
             terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: {path: /q/health/live, port: http, scheme: HTTPS}
@@ -138,9 +139,9 @@ spec:
             terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: {path: /q/health/ready, port: http, scheme: HTTPS}
-            periodSeconds: 2
+            periodSeconds: 1
             timeoutSeconds: 2
-            failureThreshold: 3
+            failureThreshold: 5
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/gramme}

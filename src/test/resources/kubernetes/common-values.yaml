@@ -1,7 +1,6 @@
 # Values that charts commonly take.
 enabled: true
 podLabels: {team: shop}
-priorityClassName: stores
 service: {type: NodePort, annotations: {example.net/internal: "true"}}
 serviceAccount: {annotations: {example.net/role: store}}
 affinity:

@@ -427,6 +427,8 @@ for jar in app/*.jar quarkus/*.jar; do
   rm -r "$work/unpacked"
 done
 zip -q -r -9 -X "$out/program.zip" .
+git -C "$released" archive -9 -o "$out/deployment.zip" HEAD \
+  .ci/release .dockerignore LICENSE deploy gramme pom.xml src/main/docker src/main/packages
 cd /
 
 holds killed '^pending update' ' | locked ' '^hints for n3' '^hints for n4' '^resent/late'

@@ -13,7 +13,8 @@ spec:
   containers:
     - name: write
       {{- include "gramme.container" . | nindent 6 }}
-      args: [put, helm-test, probe, ok, --ttl, "60", --quorum, strict]
+      # On a busy host, a JVM needs more than the default timeout for its first request.
+      args: [put, helm-test, probe, ok, --ttl, "60", --quorum, strict, --timeout, "30000"]
       env:
         - {name: GRAMME_URL, value: "https://{{ include "gramme.name" . }}:{{ .Values.ports.http }}"}
         - {name: GRAMME_CA, value: /etc/gramme/tls/ca.crt}

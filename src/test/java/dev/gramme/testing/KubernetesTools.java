@@ -6,11 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
- * Runs Helm and the programs of Kubernetes with a home and a kubeconfig of their own, so that they reach no real
- * cluster.
+ * Runs Helm, or scripts that call it, with a home and a kubeconfig of their own, so that they reach no real cluster.
  */
 public final class KubernetesTools {
     public static final String CHART = "deploy/helm/gramme";
@@ -22,22 +20,14 @@ public final class KubernetesTools {
     /** Skips the test if one of the programs is missing, except in CI. */
     public KubernetesTools(Path home, String... programs) {
         this.home = home;
-        for (String program : programs) {
-            boolean isInstalled = Stream.of(System.getenv("PATH").split(":"))
-                    .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-            Prerequisites.require(isInstalled, "needs " + program + " (see docs/internals/testing.md)");
-        }
+        Prerequisites.requirePrograms(programs);
     }
 
-    public Path kubeconfig() {
-        return home.resolve("kubeconfig");
-    }
-
-    public ProcessBuilder process(List<String> command) {
+    private ProcessBuilder process(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().retainAll(Set.of("PATH"));
         builder.environment().put("HOME", home.toString());
-        builder.environment().put("KUBECONFIG", kubeconfig().toString());
+        builder.environment().put("KUBECONFIG", home.resolve("kubeconfig").toString());
         return builder;
     }
 

@@ -86,9 +86,8 @@ class PackagesIT {
         Shell.run("env", "DPKG_ROOT=" + machine, machine + "/DEBIAN/postinst", "configure", "");
 
         assertThat(machine.resolve("etc/gramme/tls/tls.key")).isNotEmptyFile();
-        assertThat(machine.resolve("DEBIAN/conffiles")).hasContent("/etc/gramme/gramme.env\n/etc/gramme/backup.env");
-        assertThat(Shell.run("dpkg-deb", "--contents", debianPackage))
-                .containsPattern("-rw------- root/root .* ./etc/gramme/backup.env");
+        assertThat(machine.resolve("etc/gramme/gramme.env")).hasSameTextualContentAs(Path.of("src/main/packages/gramme.env"));
+        assertThat(Shell.run("stat", "--format=%a", machine + "/etc/gramme/backup.env")).isEqualTo("600\n");
         assertThat(machine.resolve("lib/systemd/system").toFile().list())
                 .containsExactlyInAnyOrder(Path.of("deploy/systemd")
                         .toFile()

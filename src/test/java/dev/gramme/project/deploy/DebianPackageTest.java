@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the package's script after an installation, in a directory that stands for the whole machine. */
 @DisabledOnOs(OS.WINDOWS)
@@ -19,6 +22,35 @@ class DebianPackageTest {
 
     @TempDir
     Path machine;
+
+    @BeforeEach
+    void unpack_the_default_settings() throws IOException {
+        write("usr/share/gramme/gramme.env", "default");
+        write("usr/share/gramme/backup.env", "default");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            etc/fstab             | /dev/sdb /var/lib/private/gramme ext4 nofail 0 2 | true
+            proc/self/mounts      | /dev/sdb /var/lib/private xfs rw 0 0             | true
+            etc/fstab             | /dev/sdb /var/lib/private/gramme/log xfs rw 0 0  | true
+            etc/gramme/gramme.env | GRAMME_DATA=/var/lib/private/gramme              | true
+            etc/fstab             | #/dev/sdb /var/lib/private/gramme ext4 rw 0 2    | false
+            etc/fstab             | /dev/sdb /var/lib/private/gramme-backup xfs rw   | false
+            etc/fstab             | /dev/sdb /var/lib xfs rw 0 0                     | false
+            """)
+    void data_stays_in_the_private_directory_if_something_is_tied_to_it(String file, String line, boolean stays)
+            throws Exception {
+        installProgram();
+        write("var/lib/private/gramme/identity", "");
+        Files.createSymbolicLink(machine.resolve("var/lib/gramme"), Path.of("private/gramme"));
+        write(file, line + "\n");
+
+        configure("0.6.0");
+
+        assertEquals(stays, Files.exists(machine.resolve("etc/systemd/system/gramme.service.d/private-directory.conf")));
+        assertEquals(line + "\n", Files.readString(machine.resolve(file)));
+    }
 
     @Test
     void a_node_that_was_installed_without_tls_stays_in_its_cluster() throws Exception {
@@ -64,6 +96,11 @@ class DebianPackageTest {
         Files.delete(authority.resolve("localhost/cluster.key"));
         configure("");
         assertTrue(Files.exists(machine.resolve("etc/gramme/tls/cluster.key")));
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.createDirectories(machine.resolve(file).getParent());
+        Files.writeString(machine.resolve(file), text);
     }
 
     /** Installs a program that makes certificates as {@code gramme tls} does: it never replaces a CA. */

@@ -128,7 +128,7 @@ class DeployFilesTest {
                 Set.copyOf(Deployment.members(sixth.get("GRAMME_MEMBERS")).values());
         assertTrue(listed.containsAll(List.of(sixth.get("GRAMME_SEEDS").split(","))));
         assertEquals(
-                Deployment.manifest("service-nodes.yaml").at("metadata", "name").text() + ":" + bridge,
+                "%1$s:%2$d,gramme-0.%1$s:%2$d".formatted(Deployment.manifest("service-nodes.yaml").at("metadata", "name").text(), bridge),
                 Deployment.pods().get("gramme-0").get("GRAMME_SEEDS"));
     }
 
@@ -250,7 +250,7 @@ class DeployFilesTest {
         assertEquals(
                 Deployment.instructions(Deployment.IMAGES.getFirst(), "USER").getLast(),
                 set.at("spec", "template", "spec", "securityContext", "runAsUser")
-                        .text());
+                        .text() + ":0");
         assertEquals(
                 "true",
                 Deployment.container(set)
@@ -262,7 +262,7 @@ class DeployFilesTest {
             assertEquals("true", service.at("read_only").text());
         }
         assertTrue(Deployment.settings("ExecStart").getFirst().startsWith("/opt/gramme/gramme server "));
-        assertEquals(List.of("yes"), Deployment.settings("DynamicUser"));
+        assertEquals(List.of("gramme"), Deployment.settings("User"));
     }
 
     /** Returns the settings of every node in the files, under a name for messages. */

@@ -69,6 +69,33 @@ class HelmChartTest {
     }
 
     @Test
+    void the_restore_job_has_the_credentials_of_the_backups_and_never_starts_by_itself() throws Exception {
+        Path values = Files.writeString(home.resolve("values.yaml"), """
+                backup: {envSecret: aws, encryptionKeySecret: key}
+                restore: {from: "s3://backups/shop", args: [--at, "2026-01-01 10:00"]}
+                """);
+        Map<String, Node> objects = objects("--values " + values);
+        Node schedule = objects.get("CronJob/gramme-restore").at("spec");
+        Node container = Deployment.container(schedule.at("jobTemplate"));
+
+        assertThat(objects).doesNotContainKey("CronJob/gramme-backup");
+        assertThat(schedule.at("suspend").text()).isEqualTo("true");
+        assertThat(container.at("args").texts())
+                .containsExactly("restore", "--from=s3://backups/shop", "--at", "2026-01-01 10:00",
+                        "--encryption-key-file=/etc/gramme/encryption/key");
+        assertThat(container.at("envFrom").text()).contains("aws");
+    }
+
+    @Test
+    void the_nodes_may_delete_only_their_own_pods_and_only_if_allowed() throws Exception {
+        Node pods = objects("--set pods=40").get("Role/gramme").at("rules").with("resources", "[pods]");
+
+        assertThat(pods.at("resourceNames").texts()).hasSize(40).allMatch(name -> name.matches("gramme-\\d+"));
+        assertThat(pods.at("verbs").texts()).containsExactly("get", "delete");
+        assertThat(objects("--set replaceStuckPods=false").get("Role/gramme").text()).doesNotContain("delete");
+    }
+
+    @Test
     void cert_manager_is_asked_for_a_node_certificate_with_the_names_of_the_namespace() throws Exception {
         Map<String, Node> objects = objects("--namespace shop --set tls.certManager.issuerRef.name=ours");
         Node request = objects.get("Certificate/gramme").at("spec");
@@ -135,6 +162,7 @@ class HelmChartTest {
             value = {
                 "replicaCount=5 | replicaCount",
                 "pods=2 | raise pods",
+                "restore.from=/backups/shop | backup.existingClaim must name",
                 "generateSecretsOffline=false,keys.existingSecret=mine | see the secrets in use",
                 "generateSecretsOffline=false,tls.existingSecret=mine | see the secrets in use",
                 "tls.existingSecret=mine,tls.certManager.issuerRef.name=ours | choose one"

@@ -1,0 +1,96 @@
+package dev.gramme.it.deployment;
+
+import dev.gramme.it.harness.ReleasedProgram;
+import dev.gramme.project.released.Release;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/** Makes the images and packages of this build and of the latest release, each once, when a test first needs it. */
+final class Artifacts {
+    static final String RELEASED_IMAGE = "gramme:released";
+
+    private static final Path ROOT = Path.of("target/deployment").toAbsolutePath();
+    private static final Map<String, AtomicBoolean> MADE = new ConcurrentHashMap<>();
+
+    private Artifacts() {}
+
+    /** A built checkout without sources, in which the manual's commands can leave their files. */
+    static Path checkout() {
+        Path checkout = ROOT.resolve("checkout");
+        once("checkout", () -> Host.HERE.run("""
+                rm -rf '%1$s' && mkdir -p '%1$s'
+                cp -a --parents gramme .dockerignore deploy src/main/docker src/main/packages '%1$s'
+                cp -a --parents target/gramme-runner target/quarkus-app '%1$s'
+                rm -rf '%1$s/deploy/certificates'
+                """.formatted(checkout)));
+        return checkout;
+    }
+
+    /** The same for the latest release, which runs on the JVM. It goes without a start cache, to save a minute. */
+    static Path released() {
+        Path released = ROOT.resolve("released");
+        once("released", () -> {
+            Host.HERE.run("rm -rf '" + released + "'");
+            Release.SIXTH.unpack("deployment", released);
+            try {
+                ReleasedProgram.unpack(Release.SIXTH, released.resolve("target/quarkus-app"));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            Host.HERE.after("cd '" + released + "'").run("""
+                    printf '#!/bin/sh\\ntouch "$2/gramme.jvm"\\n' > src/main/packages/start-cache.sh
+                    printf 'gramme\\ndeploy/systemd\\n' > .ci/release/contents.txt
+                    chmod +x gramme .ci/release/*.sh src/main/packages/*.sh
+                    """);
+        });
+        return released;
+    }
+
+    /** @param kind native, native-micro or jvm */
+    static String image(String kind) {
+        String build = Manual.DEPLOYMENT.command("docker build").replace("native", kind);
+        once(kind, () -> Platforms.workstation().after("cd '" + checkout() + "'").run(build));
+        return "gramme:" + kind;
+    }
+
+    static String releasedImage() {
+        once(RELEASED_IMAGE, () -> Platforms.workstation()
+                .after("cd '" + released() + "'")
+                .run("docker build -f src/main/docker/Dockerfile.jvm -t " + RELEASED_IMAGE + " ."));
+        return RELEASED_IMAGE;
+    }
+
+    static Path debianPackage() throws IOException {
+        return debianPackage(Path.of("").toAbsolutePath(), "native target/gramme-runner", ROOT.resolve("package"));
+    }
+
+    static Path releasedDebianPackage() throws IOException {
+        return debianPackage(released(), "jvm target/quarkus-app", ROOT.resolve("released-package"));
+    }
+
+    private static Path debianPackage(Path sources, String program, Path output) throws IOException {
+        once(output.toString(), () -> Host.HERE.after("cd '" + sources + "'").run("""
+                rm -rf '%2$s'; GZIP_LEVEL=1 .ci/release/package.sh %1$s LICENSE '%2$s'
+                """.formatted(program, output)));
+        try (Stream<Path> files = Files.list(output)) {
+            return files.filter(file -> file.toString().endsWith(".deb")).findAny().orElseThrow();
+        }
+    }
+
+    /** Tests that run at the same time wait for each other only if they need the same thing. */
+    private static void once(String name, Runnable make) {
+        AtomicBoolean isMade = MADE.computeIfAbsent(name, absent -> new AtomicBoolean());
+        synchronized (isMade) {
+            if (!isMade.get()) {
+                make.run();
+                isMade.set(true);
+            }
+        }
+    }
+}
