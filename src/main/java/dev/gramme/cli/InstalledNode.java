@@ -67,7 +67,14 @@ record InstalledNode(
         if (WILDCARDS.contains(listens.host())) {
             return new HostAndPort("localhost", listens.port());
         }
-        String advertised = EnvironmentDefaults.get(variables, Settings.ADVERTISE_HTTP.variable());
-        return advertised == null || listens.isLoopback() ? listens : HostAndPort.parse(advertised);
+        if (listens.isLoopback()) {
+            return listens;
+        }
+        if (EnvironmentDefaults.get(variables, Settings.ADVERTISE_HTTP.variable()) instanceof String advertised) {
+            return HostAndPort.parse(advertised);
+        }
+        return EnvironmentDefaults.get(variables, Settings.ADVERTISE.variable()) instanceof String bridge
+                ? new HostAndPort(HostAndPort.parse(bridge).host(), listens.port())
+                : listens;
     }
 }

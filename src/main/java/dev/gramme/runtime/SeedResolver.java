@@ -65,17 +65,23 @@ final class SeedResolver implements AutoCloseable {
     }
 
     private void resolve() {
-        List<String> failures = new ArrayList<>();
+        List<HostAndPort> failed = new ArrayList<>();
         for (HostAndPort seed : configured) {
             try {
                 addresses.put(seed, lookUp(seed));
             } catch (UnknownHostException e) {
                 LOG.debugf(e, "looking up the seed %s", seed.host());
-                failures.add("the seed " + seed
-                        + " can't be found: its host name does not exist, or the name service does not answer. The node"
-                        + " tries again every " + RESOLVE_INTERVAL_MILLIS / 1_000 + " s");
+                failed.add(seed);
             }
         }
+        // A seed that was found before is probably being restarted, which does not matter while there are others.
+        boolean isAnyFound = failed.size() < configured.size();
+        List<String> failures = failed.stream()
+                .filter(seed -> !isAnyFound || !addresses.containsKey(seed))
+                .map(seed -> "the seed " + seed
+                        + " can't be found: its host name does not exist, or the name service does not answer. The node"
+                        + " tries again every " + RESOLVE_INTERVAL_MILLIS / 1_000 + " s")
+                .toList();
         if (!failures.equals(problems)) {
             problems = List.copyOf(failures);
             failures.forEach(LOG::warn);

@@ -21,6 +21,7 @@ class InstalledNodeTest {
             GRAMME_HTTP=[::]:8080;GRAMME_ADVERTISE_HTTP=outside.test:443    | localhost:8080
             GRAMME_HTTP=10.0.0.3:8080                                       | 10.0.0.3:8080
             GRAMME_HTTP=10.0.0.3:8080;GRAMME_ADVERTISE_HTTP=n3.test:8080    | n3.test:8080
+            GRAMME_HTTP=10.0.0.3:8080;GRAMME_ADVERTISE=n3.test:7800         | n3.test:8080
             """)
     void commands_use_the_address_the_ca_and_the_key_of_the_service(String lines, String address) throws IOException {
         Files.writeString(etc.resolve("gramme.env"), lines.replace(";", "\r\n"));

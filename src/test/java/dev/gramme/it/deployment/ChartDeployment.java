@@ -26,12 +26,13 @@ class ChartDeployment {
 
     private void liveThroughTwoReleases() throws Exception {
         namespace.shell.run("helm install gramme '" + Artifacts.released() + "/deploy/helm/gramme'" + Namespace.LOCAL
-                + " --set image.tag=released,image.user=185");
+                + " --set image.tag=released,image.user=185,cluster.partitions=16"
+                + " --set env.JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1");
         Host client = namespace.startClient();
         namespace.awaitPods(3);
         try (Load before = new Load(client, "before", Namespace.URL)) {
             upgradeFromTheLatestRelease();
-            before.finish();
+            assertThat(before.finish()).isGreaterThan(0.8);
             before.readBack(Namespace.URL);
             backUpAndLoseAllVolumes();
 
@@ -44,7 +45,7 @@ class ChartDeployment {
             growWithAWrongImage();
             deletePod("gramme-3");
             shrink();
-            after.finish();
+            assertThat(after.finish()).isGreaterThan(0.8);
             after.readBack(Namespace.URL);
         }
     }
@@ -88,8 +89,9 @@ class ChartDeployment {
                 .lines()
                 .map(Instant::parse)
                 .toList();
-        System.out.println(pod + " was ready "
-                + Duration.between(times.getFirst(), times.getLast()).toSeconds() + " s after its container started");
+        Duration taken = Duration.between(times.getFirst(), times.getLast());
+        System.out.println(pod + " was ready " + taken.toSeconds() + " s after its container started");
+        assertThat(taken).as("much less than the 30 s of a DNS cache").isLessThan(Duration.ofSeconds(20));
         // The node writes this if its peers have dialled its old address for several seconds.
         assertThat(namespace.shell.run("kubectl logs " + pod)).doesNotContain("Allow inbound connections");
     }

@@ -39,10 +39,11 @@ class ChartOperations {
                 Load strong = new Load(client, "stock", Namespace.URL)) {
             rotateTheClusterKey();
             enlargeVolumes();
+            restartOneOwnerAtATime(strong);
             drainWithEmptyVolumes();
             addANameToTheCertificate();
             for (Load load : List.of(plain, strong)) {
-                load.finish();
+                assertThat(load.finish()).isGreaterThan(0.8);
                 load.readBack(Namespace.URL);
             }
         }
@@ -88,6 +89,17 @@ class ChartOperations {
         namespace.follow("storage.size=20Gi", "");
         namespace.awaitPods(3);
         assertThat(podIds()).as("the same pods").isEqualTo(pods);
+    }
+
+    /** A quota keeps the first pod from coming back, so the second must not stop. */
+    private void restartOneOwnerAtATime(Load strong) {
+        namespace.shell.run("kubectl create quota no-more-pods --hard=pods=0");
+        namespace.shell.await("kubectl get quota no-more-pods -o jsonpath='{.status.used.pods}' | grep .");
+        namespace.shell.run("kubectl delete pod gramme-0; kubectl delete pod gramme-2 --wait=false");
+        namespace.shell.await("kubectl logs gramme-2 | grep 'gramme-0, another owner of its partitions, is down'");
+        strong.awaitWrites();
+        namespace.shell.run("kubectl delete quota no-more-pods; kubectl annotate statefulset gramme retry=now");
+        namespace.awaitPods(3);
     }
 
     private String podIds() {

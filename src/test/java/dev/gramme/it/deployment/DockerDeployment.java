@@ -40,7 +40,7 @@ class DockerDeployment {
                 configured.await("./gramme cluster plan --url https://localhost:8081 | grep n6");
                 assertThat(docker.run(Manual.DEPLOYMENT.command("exec n1 gramme")))
                         .doesNotContain("chmod o-r");
-                load.finish();
+                assertThat(load.finish()).isGreaterThan(0.8);
                 load.readBack("https://localhost:8086");
             }
             docker.run(Manual.DEPLOYMENT.command("grow down"));

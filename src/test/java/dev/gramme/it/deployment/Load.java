@@ -54,14 +54,19 @@ final class Load implements AutoCloseable {
                 .until(() -> acknowledged().size() >= wanted);
     }
 
-    /** Stops the load, and checks that no read has missed an acknowledged write. */
-    void finish() {
+    /**
+     * Stops the load, and checks that no read has missed an acknowledged write.
+     *
+     * @return the share of the requests that succeeded
+     */
+    double finish() {
         awaitWrites();
         host.run("touch " + stopFile);
         List<String> results = running.output().lines().toList();
         long failed = results.stream().filter(line -> !line.matches(".* 20[04]")).count();
         System.out.println(bucket + ": " + failed + " of " + results.size() + " requests failed");
         assertThat(results).as("reads of acknowledged writes").noneMatch(line -> line.matches("get .* 404"));
+        return 1 - (double) failed / results.size();
     }
 
     /** Checks that the cluster at this URL has every acknowledged write. */

@@ -69,8 +69,8 @@ class PackageDeployment {
         }
         machines.forEach(machine -> machine.run("test -s /srv/disk/identity"));
         first.await("[ $(gramme status | grep -cE '^n[123] +up') = 3 ]");
-        first.run("echo BACKUP_TO=/srv/backups >> /etc/gramme/backup.env; systemctl start gramme-backup; ls /srv/backups/*");
-        refuseToStartWithoutTheDisk(second);
+        first.run("echo BACKUP_TO=/srv/backups/of/gramme >> /etc/gramme/backup.env; systemctl start gramme-backup; ls /srv/backups/of/gramme/*");
+        waitForALateDisk(second);
     }
 
     @Test
@@ -148,21 +148,19 @@ class PackageDeployment {
         String there = String.join(" ", machine.command());
         if (!Platforms.boot().isEmpty()) {
             Host.HERE.await("! " + there + " true");
-            Host.HERE.run(Platforms.boot() + " " + machine.name());
+            // This fails until the shutdown is complete.
+            Host.HERE.await(Platforms.boot() + " " + machine.name());
         }
         Host.HERE.await(there + " test ! -e /run/before-reboot");
         awaitReady(machine);
     }
 
-    private static void refuseToStartWithoutTheDisk(Host machine) {
-        String log = machine.run("""
-                systemctl stop gramme; umount /srv/data
-                if systemctl start gramme; then exit 1; fi
-                systemctl stop gramme
-                """);
-        assertThat(log).contains("failed");
+    private static void waitForALateDisk(Host machine) {
+        machine.run("systemctl stop gramme; umount /srv/data; systemctl start --no-block gramme");
         machine.await("journalctl -u gramme | grep 'has a volume for /srv/data, but it is not mounted'");
         assertThat(machine.run("ls -A /srv/data")).isEmpty();
+        machine.run("mount /srv/data");
+        awaitReady(machine);
     }
 
     private static void awaitReady(Host machine) {
