@@ -31,7 +31,7 @@ x-node: &node
     test: [CMD, curl, -fsS, --cacert, /run/secrets/ca.crt, -o, /dev/null, "https://127.0.0.1:8080/q/health/ready"]
     interval: 5s
     timeout: 3s
-    start_period: 60s
+    start_period: 5m
     retries: 6
 
 x-environment: &environment

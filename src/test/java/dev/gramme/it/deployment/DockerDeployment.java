@@ -105,7 +105,8 @@ class DockerDeployment {
                 done < /tmp/puts
                 """).lines().toList();
 
-        assertThat(results).hasSize(1_200).allMatch(line -> line.matches(".* (200|204|404|503)"));
+        // The refusals are those of limits.md, and a get of a refused value finds nothing.
+        assertThat(results).hasSize(1_200).allMatch(line -> line.matches(".* (200|204|404|503|507)"));
         assertThat(results).anyMatch(line -> line.endsWith(" 204"));
         assertThat(docker.run("docker inspect --format '{{.State.Running}} {{.State.OOMKilled}}' n1"))
                 .isEqualToIgnoringNewLines("true false");
