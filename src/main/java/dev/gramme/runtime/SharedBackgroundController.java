@@ -33,6 +33,11 @@ public final class SharedBackgroundController implements BackgroundAdmission {
         return new Shared(this, controller.of(work));
     }
 
+    @Override
+    public synchronized void chargeRead(BackgroundWork work, long bytes, long nowNanos) {
+        controller.chargeRead(work, bytes, nowNanos);
+    }
+
     private record Shared(Object lock, BackgroundBudget budget) implements BackgroundBudget {
 
         @Override

@@ -1,10 +1,12 @@
 package dev.gramme.runtime;
 
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.StorageStatus;
 import dev.gramme.storage.scrub.ScrubStatus;
+import java.util.Locale;
 import java.util.function.ToLongFunction;
 
 /**
@@ -101,6 +103,14 @@ final class StorageMetrics {
                 "gramme.disk.read.bytes",
                 "Bytes read from the partitions' files and the hints",
                 () -> storage.fileStatus().readBytes());
+        for (BackgroundWork work : BackgroundWork.values()) {
+            metrics.counter(
+                    "gramme.background.read.bytes",
+                    "Bytes that background work has read from the data files",
+                    () -> storage.readBytes(work),
+                    "work",
+                    work.name().toLowerCase(Locale.ROOT));
+        }
         metrics.gauge(
                 "gramme.runs",
                 "Sorted runs in the partitions' files",

@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogWriter;
 import java.io.IOException;
@@ -273,7 +274,10 @@ public final class Checkpointer implements Runnable {
             rebuiltBytes.set(0);
             shrunkBytesAtFlush = stores.states().updater().shrunkBytes();
         }
-        boolean complete = checkpoint.run(everything, paced);
+        boolean complete;
+        try (var counted = stores.context().buffers().backgroundReads().of(BackgroundWork.CHECKPOINTS)) {
+            complete = checkpoint.run(everything, paced);
+        }
         if (!requested) {
             pace.setUrgent(false);
         }

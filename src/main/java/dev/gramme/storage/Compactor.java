@@ -1,6 +1,8 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.storage.file.WriteBuffers;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.KnownFiles;
@@ -9,6 +11,7 @@ import dev.gramme.storage.partition.SpaceLimit;
 import dev.gramme.storage.run.FileShape;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,6 +61,7 @@ final class Compactor {
     private long reportNanos = System.nanoTime();
     private boolean isConverting;
 
+    private volatile Map<BackgroundWork, BackgroundBudget> budgets = Map.of();
     private volatile boolean isSleeping;
     /** Whether a file was opened or changed since this thread began to search for work. */
     private volatile boolean hasNews;
@@ -79,9 +83,11 @@ final class Compactor {
         stores.partitionFiles().onChange(this::wake);
     }
 
-    /** Gives way to clients as this budget says, from now on. */
-    void pacedBy(BackgroundBudget budget) {
-        pace.setBudget(budget);
+    /** Gives way to clients as these budgets say, from now on. */
+    void pacedBy(BackgroundBudgets given) {
+        budgets = Map.of(
+                BackgroundWork.MERGES, given.of(BackgroundWork.MERGES),
+                BackgroundWork.COPIES, given.of(BackgroundWork.COPIES));
     }
 
     /** Whether the commit log must pause for a moment, because merges have fallen behind. */
@@ -214,6 +220,7 @@ final class Compactor {
     }
 
     private void adjustPace(PartitionCompaction.Task task, DiskBudget budget, long mergeRoom) {
+        pace.setBudget(budgets.get(task.work()));
         measureBacklog(mergeRoom);
         boolean isShort = compaction.freeableBytes() / (space.tightness() > 0 ? 1 : 2) > budget.headroom();
         // A full node takes only deletes, which need not be slowed down.

@@ -33,7 +33,7 @@ final class FilePause {
         this.sleep = sleep;
     }
 
-    void setBudget(BackgroundBudget given) {
+    void setBudget(@Nullable BackgroundBudget given) {
         budget = given;
     }
 

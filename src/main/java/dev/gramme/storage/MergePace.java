@@ -3,6 +3,7 @@ package dev.gramme.storage;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.run.MergePolicy;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Balances clients against the {@link Compactor}, the thread that merges the sorted runs (SSTables) which writes add to
@@ -31,7 +32,7 @@ final class MergePace {
         this.pause = new FilePause(files);
     }
 
-    void setBudget(BackgroundBudget given) {
+    void setBudget(@Nullable BackgroundBudget given) {
         pause.setBudget(given);
     }
 

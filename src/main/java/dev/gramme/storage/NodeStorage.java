@@ -14,6 +14,7 @@ import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.SavedRing;
+import dev.gramme.storage.file.BackgroundReads;
 import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.FsyncTimes;
 import dev.gramme.storage.log.LogRecord;
@@ -35,6 +36,7 @@ public final class NodeStorage implements AutoCloseable {
     private final StorageSettings settings;
     final StorageEngine engine;
     private final MutationApplier applier;
+    private volatile @Nullable BackgroundBudgets budgets;
 
     private NodeStorage(StorageSettings settings, DataDirectory directory, Disk disk) throws IOException {
         this.settings = settings;
@@ -213,7 +215,29 @@ public final class NodeStorage implements AutoCloseable {
     /** Lets checkpoints and merges give way to clients, from now on. */
     public void setBackgroundBudgets(BackgroundBudgets budgets) {
         engine.checkpointer.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
-        engine.compactor.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
+        engine.compactor.pacedBy(budgets);
+        this.budgets = budgets;
+    }
+
+    /** Runs a read, counts what it takes from the files for this work, and charges that to the throttle. */
+    public void readFor(BackgroundWork work, Runnable read) {
+        try (BackgroundReads.Scope scope = backgroundReads().of(work)) {
+            read.run();
+            if (scope.bytes() > 0 && budgets instanceof BackgroundBudgets throttle) {
+                throttle.chargeRead(work, scope.bytes(), System.nanoTime());
+            }
+        }
+    }
+
+    /** How many bytes this work has read from the files since the start. */
+    public long readBytes(BackgroundWork work) {
+        return work == BackgroundWork.SCRUB
+                ? scrub().status().bytes()
+                : backgroundReads().bytes(work);
+    }
+
+    private BackgroundReads backgroundReads() {
+        return engine.stores.context().buffers().backgroundReads();
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.replica.LargeStateException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,6 +71,25 @@ class ColdReadsTest {
         assertThat(node.reads(() -> node.model.forEach(
                         (key, state) -> assertEquals(state, node.storage.store().readUncached(0, key)))))
                 .isBetween(300L, 320L);
+    }
+
+    @Test
+    void reads_count_for_the_background_work_that_makes_them() throws IOException {
+        for (int number = 0; number < 300; number++) {
+            node.put(ModelledStorage.key(number), node.noise(9_000));
+        }
+        node.flush();
+
+        node.storage.readFor(BackgroundWork.BACKUP, node::scan);
+        long scanned = node.storage.readBytes(BackgroundWork.BACKUP);
+        node.scan();
+        node.merge(true, () -> {});
+
+        assertThat(node.storage.readBytes(BackgroundWork.BACKUP))
+                .isEqualTo(scanned)
+                .isGreaterThan(2_700_000);
+        assertThat(node.storage.readBytes(BackgroundWork.COPIES)).isBetween(2_700_000L, 3_000_000L);
+        assertThat(node.storage.readBytes(BackgroundWork.MERGES)).isZero();
     }
 
     @Test

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.ExchangeStatus;
@@ -15,7 +16,6 @@ import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
-import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -299,7 +299,7 @@ public final class Exchange {
                         .reads()
                         .readPage(
                                 partitionPeer.partition(),
-                                ReadLane.BACKGROUND,
+                                BackgroundWork.EXCHANGES,
                                 search.ownLeaves(digests),
                                 event,
                                 (own, at) -> compare(() -> search.compareLeaves(digests, own.get()), at),

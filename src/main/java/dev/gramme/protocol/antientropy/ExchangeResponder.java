@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.OwnedStates;
@@ -13,7 +14,6 @@ import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.pending.DeferredRequests;
 import dev.gramme.protocol.core.reads.DiskReads;
-import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -125,7 +125,7 @@ public final class ExchangeResponder {
                 .reads()
                 .readPage(
                         request.partition(),
-                        ReadLane.BACKGROUND,
+                        BackgroundWork.EXCHANGES,
                         read,
                         event,
                         (page, at) -> {

@@ -5,6 +5,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.OwnedStates;
@@ -40,7 +41,7 @@ final class RepairWrites {
 
     private final PendingRequests.Group requests;
     private final Requester requester;
-    private final PolledLoad load = new PolledLoad();
+    private final PolledLoad load = new PolledLoad(BackgroundWork.EXCHANGES);
 
     /** Whether the peer has answered any write of the last batch. */
     private boolean isAnswering;

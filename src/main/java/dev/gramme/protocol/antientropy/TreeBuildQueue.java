@@ -1,6 +1,7 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.reads.PolledPage;
@@ -23,7 +24,7 @@ public final class TreeBuildQueue {
     private final MerkleTrees merkleTrees;
     private final BackgroundBudget backgroundBudget;
     private final BitSet partitions = new BitSet();
-    private final PolledPage<Boolean> prefetch = new PolledPage<>();
+    private final PolledPage<Boolean> prefetch = new PolledPage<>(BackgroundWork.EXCHANGES);
     /** Their trees could not be built, because the data can't be read. */
     private final BitSet failed = new BitSet();
 

@@ -9,11 +9,11 @@ import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.reads.DiskReads;
-import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -132,7 +132,7 @@ public final class BackupReader {
                 int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
                 reads.readPage(
                         partition,
-                        ReadLane.BACKGROUND,
+                        BackgroundWork.BACKUP,
                         () -> BackupScan.page(store, asked, ring.partitions(), mostBytes),
                         context,
                         (page, at) -> reply.accept(() -> states(asked, page.get(), fence, context), at),
@@ -142,7 +142,7 @@ public final class BackupReader {
                 boolean isReady = merkleTrees.isReady(partition);
                 reads.readPage(
                         partition,
-                        ReadLane.BACKGROUND,
+                        BackgroundWork.BACKUP,
                         () -> isReady || merkleTrees.prefetch(partition),
                         context,
                         (ignored, at) -> reply.accept(() -> tree(asked, at), at),

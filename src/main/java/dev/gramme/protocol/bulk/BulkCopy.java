@@ -7,6 +7,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -232,7 +233,12 @@ final class BulkCopy implements Requester {
         int costBytes = budget.sliceBytes(pieceBytes);
         budget.used(costBytes, event.nanos());
         BulkStore.Incoming checked = file;
-        event.out().reads().runBulk(() -> checked.check(plain, CHECKS_PER_COST * costBytes), this::checked);
+        event.out()
+                .reads()
+                .runBulk(
+                        BackgroundWork.RANGES_TAKEN,
+                        () -> checked.check(plain, CHECKS_PER_COST * costBytes),
+                        this::checked);
     }
 
     /** @param isAtEnd whether the whole file has been checked; empty if it could not be read */
@@ -299,7 +305,7 @@ final class BulkCopy implements Requester {
             work.run();
             return running;
         };
-        event.out().reads().runBulk(task, (finished, at) -> {
+        event.out().reads().runBulk(BackgroundWork.RANGES_TAKEN, task, (finished, at) -> {
             if (finished.isPresent()) {
                 then.accept(at);
             } else {

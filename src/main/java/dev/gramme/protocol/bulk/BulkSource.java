@@ -5,6 +5,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -159,15 +160,20 @@ public final class BulkSource {
         session.idleNanos = event.nanosIn(IDLE_MILLIS);
         int maxBytes = Math.clamp(request.maxBytes(), 1, budget.sliceBytes(MAX_PIECE_BYTES));
         readsInFlight++;
-        event.out().reads().runBulk(() -> session.file.read(request.position(), maxBytes), (piece, at) -> {
-            readsInFlight--;
-            BulkPiece answer = piece.map(read -> answerWith(read, request, copy, session, at))
-                    .orElseGet(() -> refusal(request, ReplicaStatus.STORAGE_BROKEN, at));
-            // The first read flushes the partition.
-            int flushCost = request.position().isEmpty() ? BackgroundBudget.FSYNC_COST_BYTES : 0;
-            budget.used(PIECE_COST_BYTES + flushCost + answer.sizeBytes(), at.nanos());
-            at.out().send(from, answer);
-        });
+        event.out()
+                .reads()
+                .runBulk(
+                        BackgroundWork.RANGES_GIVEN,
+                        () -> session.file.read(request.position(), maxBytes),
+                        (piece, at) -> {
+                            readsInFlight--;
+                            BulkPiece answer = piece.map(read -> answerWith(read, request, copy, session, at))
+                                    .orElseGet(() -> refusal(request, ReplicaStatus.STORAGE_BROKEN, at));
+                            // The first read flushes the partition.
+                            int flushCost = request.position().isEmpty() ? BackgroundBudget.FSYNC_COST_BYTES : 0;
+                            budget.used(PIECE_COST_BYTES + flushCost + answer.sizeBytes(), at.nanos());
+                            at.out().send(from, answer);
+                        });
     }
 
     private long open(int partition, EventContext event) {

@@ -7,4 +7,10 @@ package dev.gramme.protocol.core;
 public interface BackgroundBudgets {
     /** A new budget, for one data loop or thread that does such work, and for use on that thread only. */
     BackgroundBudget of(BackgroundWork work);
+
+    /**
+     * Charges bytes that this work has read from files, which may be many more than it knows of. Any thread may call
+     * this. The slices that the work then reports as {@linkplain BackgroundBudget#used used} cost only their excess.
+     */
+    default void chargeRead(BackgroundWork work, long bytes, long nowNanos) {}
 }

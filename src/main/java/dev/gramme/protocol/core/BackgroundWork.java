@@ -11,14 +11,20 @@ public enum BackgroundWork {
     RANGES_TAKEN,
     /** Builds Merkle trees, compares them with other owners', and repairs what differs, for either side. */
     EXCHANGES,
-    /** Purges old tombstones, and frees the bytes of expired values. */
+    /** Purges old tombstones. */
     PURGES,
+    /** Searches for expired values and items, and frees the bytes of the values. */
+    EXPIRY,
     /** Delivers hints to their owners. */
     HINTS,
     /** Reads everything on the disk to find damage. */
     SCRUB,
-    /** Writes states from memory into the partitions' files, and compacts these. */
+    /** Writes states from memory into the partitions' files, and compacts the hint file. */
     CHECKPOINTS,
+    /** Merges sorted runs within a partition's file. */
+    MERGES,
+    /** Rewrites a partition's file as a new one, to merge all its runs or to free space. */
+    COPIES,
     /** Reads pages for a backup. */
     BACKUP,
     /** Lists keys for background deletes, and deletes them. */

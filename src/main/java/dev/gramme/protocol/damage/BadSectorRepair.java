@@ -5,6 +5,7 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -138,7 +139,7 @@ public final class BadSectorRepair {
         private void setAside(EventContext event) {
             endRound(event);
             isSettingAside = true;
-            event.out().reads().runBulk(() -> files.setAside(partition), (isDone, at) -> {
+            event.out().reads().runBulk(BackgroundWork.COPIES, () -> files.setAside(partition), (isDone, at) -> {
                 isSettingAside = false;
                 if (isDone.orElse(false)) {
                     // An error in the new file starts from the beginning.

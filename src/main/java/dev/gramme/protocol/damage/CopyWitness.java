@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.UnreadableException;
@@ -29,7 +30,7 @@ public final class CopyWitness {
 
     private static final class Scan {
         final int partition;
-        final PolledPage<ReplicaStore.Page> page = new PolledPage<>();
+        final PolledPage<ReplicaStore.Page> page = new PolledPage<>(BackgroundWork.EXCHANGES);
 
         @Nullable
         Key after;

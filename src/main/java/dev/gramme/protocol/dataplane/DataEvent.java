@@ -18,6 +18,7 @@ import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.WriteId;
@@ -112,8 +113,12 @@ public sealed interface DataEvent extends Event {
      * The keys that a component has asked for are in memory now. Only the plane itself creates this event.
      *
      * @param get null unless the key is loaded for a get, which may do without it
+     * @param work null unless the keys are loaded for background work
      */
-    record Loaded(Consumer<EventContext> then, @Nullable GetCommand get) implements DataEvent {}
+    record Loaded(
+            Consumer<EventContext> then,
+            @Nullable GetCommand get,
+            @Nullable BackgroundWork work) implements DataEvent {}
 
     /** The control plane published a new view: the ring, and which members are up. */
     record ViewChanged(ClusterView view) implements DataEvent {}

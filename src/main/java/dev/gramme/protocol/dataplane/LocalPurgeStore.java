@@ -11,12 +11,12 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.reads.DiskReads;
-import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -132,7 +132,7 @@ final class LocalPurgeStore implements PurgeStore {
         DiskReads reads = event.out().reads();
         reads.readPage(
                 partition,
-                ReadLane.BACKGROUND,
+                BackgroundWork.PURGES,
                 () -> store.purgeCandidates(
                         partition,
                         after,
@@ -145,7 +145,7 @@ final class LocalPurgeStore implements PurgeStore {
                     List<Key> keys = page == null
                             ? List.of()
                             : page.keys().stream().map(KeyDigest::key).toList();
-                    reads.load(keys, at, loaded -> then.accept(page));
+                    reads.load(BackgroundWork.PURGES, keys, at, loaded -> then.accept(page));
                 },
                 at -> purgeableKeys(partition, after, maxBytes, maxKeys, ageMillis, at, then));
     }
@@ -163,7 +163,7 @@ final class LocalPurgeStore implements PurgeStore {
         DiskReads reads = event.out().reads();
         reads.readPage(
                 partition,
-                ReadLane.BACKGROUND,
+                BackgroundWork.PURGES,
                 () -> store.fetchAll(partition, missing),
                 event,
                 (keep, at) -> {
@@ -172,9 +172,9 @@ final class LocalPurgeStore implements PurgeStore {
                     } catch (UnreadableException alreadyReported) {
                         // The keys that can't be read are not confirmed.
                     }
-                    reads.load(missing, at, then);
+                    reads.load(BackgroundWork.PURGES, missing, at, then);
                 },
-                at -> reads.load(missing, at, then));
+                at -> reads.load(BackgroundWork.PURGES, missing, at, then));
     }
 
     private @Nullable Page purgeable(Supplier<ReplicaStore.Candidates> scanned, long wallMillis, long ageMillis) {

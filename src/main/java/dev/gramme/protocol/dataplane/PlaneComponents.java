@@ -178,7 +178,7 @@ final class PlaneComponents {
                 store,
                 incompletePartitions,
                 coordinator,
-                budgets.of(BackgroundWork.PURGES));
+                budgets.of(BackgroundWork.EXPIRY));
         this.writerDelay = new WriterDelay(expiredValues.pace(), purge.pace());
 
         // Anti-entropy, hinted handoff and transfers.

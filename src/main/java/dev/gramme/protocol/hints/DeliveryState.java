@@ -1,5 +1,6 @@
 package dev.gramme.protocol.hints;
 
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.reads.PolledLoad;
@@ -20,7 +21,7 @@ final class DeliveryState {
      * Loads this node's own states from the disk, for those hints of a batch that are empty and mean "send my own
      * copy".
      */
-    final PolledLoad load = new PolledLoad();
+    final PolledLoad load = new PolledLoad(BackgroundWork.HINTS);
     /** Whether a hint of the current batch could not be read or delivered. */
     boolean failed;
     /**

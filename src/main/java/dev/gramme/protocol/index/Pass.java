@@ -11,6 +11,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -76,8 +77,8 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** The last name of the page in progress; null if the step ends with it. */
     private @Nullable FullName last;
 
-    private final PolledPage<KeyPage> listing = new PolledPage<>();
-    private final PolledLoad load = new PolledLoad();
+    private final PolledPage<KeyPage> listing = new PolledPage<>(BackgroundWork.INDEXES);
+    private final PolledLoad load = new PolledLoad(BackgroundWork.INDEXES);
 
     /** The keys of the next page, while they are being loaded. */
     private @Nullable List<Key> listed;

@@ -15,6 +15,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.reads.PolledPage;
@@ -61,7 +62,7 @@ final class Passes {
     private final DeliveryQueue queue;
     private final EntryRequests requests;
     private final ArrayDeque<Pass> running = new ArrayDeque<>();
-    private final PolledPage<Stored> listing = new PolledPage<>();
+    private final PolledPage<Stored> listing = new PolledPage<>(BackgroundWork.INDEXES);
 
     /** By partition, the buckets whose indexes an operator wants checked. */
     private final Map<Integer, Predicate<String>> repairs = new HashMap<>();

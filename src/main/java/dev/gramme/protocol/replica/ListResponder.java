@@ -10,6 +10,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
@@ -127,7 +128,7 @@ final class ListResponder {
                 .reads()
                 .readPage(
                         partition,
-                        ReadLane.BACKGROUND,
+                        BackgroundWork.EXPIRY,
                         () -> store.expiryCandidates(
                                 partition, command.range(), command.limit(), command.attribute(), command.wallMillis()),
                         event,

@@ -10,12 +10,12 @@ import dev.gramme.protocol.antientropy.LeafScan;
 import dev.gramme.protocol.antientropy.TreeBuildQueue;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.pending.DeferredRequests;
 import dev.gramme.protocol.core.reads.DiskReads;
-import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -144,7 +144,7 @@ public final class TransferSource {
                 .reads()
                 .readPage(
                         partition,
-                        ReadLane.BACKGROUND,
+                        BackgroundWork.RANGES_GIVEN,
                         readerFor(request, maxBytes, event),
                         event,
                         (page, at) -> {

@@ -8,6 +8,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.dataplane.DataEffect;
@@ -340,7 +341,11 @@ public final class DataLoop implements AutoCloseable {
         DiskReaders readers = environment.readers();
         ReadLane lane = read.lane();
         readers.submit(lane, () -> {
-            read.run();
+            if (read.work() instanceof BackgroundWork work) {
+                storage.readFor(work, read::run);
+            } else {
+                read.run();
+            }
             loop.execute(new CountedTask(new EventTask(new DataEvent.ReadEnded(read)), () -> readers.release(lane)));
         });
     }

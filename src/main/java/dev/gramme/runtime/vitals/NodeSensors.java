@@ -183,7 +183,9 @@ public final class NodeSensors {
                 600,
                 () -> new Progress(
                         storage.fileStatus().backlogBytes(),
-                        storage.fileStatus().merges() + bytesOf(BackgroundWork.CHECKPOINTS)),
+                        storage.fileStatus().merges()
+                                + storage.readBytes(BackgroundWork.MERGES)
+                                + storage.readBytes(BackgroundWork.COPIES)),
                 () -> "It needs free space. " + CHECK_DISK);
     }
 

@@ -19,6 +19,7 @@ public final class WriteBuffers {
     private final AtomicLong writtenBytes = new AtomicLong();
     private final LongAdder reads = new LongAdder();
     private final LongAdder readBytes = new LongAdder();
+    private final BackgroundReads background = new BackgroundReads();
 
     /** How often all stores have read from their files. From any thread. */
     public long reads() {
@@ -29,7 +30,12 @@ public final class WriteBuffers {
         return readBytes.sum();
     }
 
+    public BackgroundReads backgroundReads() {
+        return background;
+    }
+
     void read(long bytes) {
+        background.read(bytes);
         reads.increment();
         readBytes.add(bytes);
     }

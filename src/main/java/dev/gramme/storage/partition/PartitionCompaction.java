@@ -1,5 +1,6 @@
 package dev.gramme.storage.partition;
 
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
@@ -57,7 +58,11 @@ public final class PartitionCompaction {
     private static final int MAX_OVERHEAD_SHARE = 16;
 
     /** @param isCopy whether it replaces the file, instead of merging runs within it */
-    public record Task(int partition, boolean isCopy) {}
+    public record Task(int partition, boolean isCopy) {
+        public BackgroundWork work() {
+            return isCopy ? BackgroundWork.COPIES : BackgroundWork.MERGES;
+        }
+    }
 
     private final PartitionFiles files;
     private final StorageContext context;
@@ -234,7 +239,7 @@ public final class PartitionCompaction {
     public void run(Task task, StoreCopy.Pace pace) throws IOException {
         int partition = task.partition;
         open.beginMerge(partition);
-        try {
+        try (var counted = context.buffers().backgroundReads().of(task.work())) {
             runOrQuarantine(task, new Progress(pace));
         } finally {
             open.endMerge(partition);

@@ -29,7 +29,7 @@ final class ImmediateReads implements DiskReads {
 
     /** Runs the step, but never reports its end, for which there is no event. */
     @Override
-    public <T> void runBulk(Supplier<T> step, BiConsumer<Optional<T>, EventContext> then) {
+    public <T> void runBulk(BackgroundWork work, Supplier<T> step, BiConsumer<Optional<T>, EventContext> then) {
         var unused = step.get();
     }
 }

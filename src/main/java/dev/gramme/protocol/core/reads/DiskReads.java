@@ -2,6 +2,7 @@ package dev.gramme.protocol.core.reads;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnreadableException;
@@ -29,6 +30,11 @@ public interface DiskReads {
      */
     void load(List<Key> keys, EventContext event, Consumer<EventContext> then);
 
+    /** The same for background work, which is charged for the bytes read. */
+    default void load(BackgroundWork work, List<Key> keys, EventContext event, Consumer<EventContext> then) {
+        load(keys, event, then);
+    }
+
     /** Loads the key of a get, unless the disk stalls and the other owners can answer. */
     default void loadFor(GetCommand get, EventContext event, Consumer<EventContext> then) {
         load(List.of(get.key()), event, then);
@@ -53,11 +59,22 @@ public interface DiskReads {
             BiConsumer<Supplier<T>, EventContext> then,
             Consumer<EventContext> startOver);
 
+    /** The same for background work, which is charged for the bytes read. */
+    default <T> void readPage(
+            int partition,
+            BackgroundWork work,
+            Supplier<T> read,
+            EventContext event,
+            BiConsumer<Supplier<T>, EventContext> then,
+            Consumer<EventContext> startOver) {
+        readPage(partition, ReadLane.BACKGROUND, read, event, then, startOver);
+    }
+
     /**
      * Runs a step in copying a whole partition from or to another node, on another thread.
      *
      * @param then runs in an event of its own, whatever has happened meanwhile. It gets nothing if the step has thrown
      *     an {@link UnreadableException}
      */
-    <T> void runBulk(Supplier<T> step, BiConsumer<Optional<T>, EventContext> then);
+    <T> void runBulk(BackgroundWork work, Supplier<T> step, BiConsumer<Optional<T>, EventContext> then);
 }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.core.reads;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import java.util.List;
 
@@ -10,8 +11,13 @@ import java.util.List;
  * that it is about to read, and goes on when that returns true.
  */
 public final class PolledLoad {
+    private final BackgroundWork work;
     private boolean isBegun;
     private boolean hasEnded;
+
+    public PolledLoad(BackgroundWork work) {
+        this.work = work;
+    }
 
     /**
      * Begins to load the keys, unless a load has begun already. Returns true once for each load, after it has ended.
@@ -20,7 +26,7 @@ public final class PolledLoad {
         if (!isBegun) {
             isBegun = true;
             hasEnded = false;
-            event.out().reads().load(keys, event, at -> hasEnded = true);
+            event.out().reads().load(work, keys, event, at -> hasEnded = true);
         }
         isBegun = !hasEnded;
         return hasEnded;

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.core.reads;
 
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
 import java.util.function.Supplier;
@@ -11,9 +12,14 @@ import org.jspecify.annotations.Nullable;
  * returns the page. If the ring or the partition has changed during the read, the next poll begins it again.
  */
 public final class PolledPage<T> {
+    private final BackgroundWork work;
     private boolean isWaiting;
     private int partitionOfPage;
     private @Nullable Supplier<T> page;
+
+    public PolledPage(BackgroundWork work) {
+        this.work = work;
+    }
 
     /**
      * Takes the page that has been read of this partition. If there is none, begins to read it.
@@ -26,15 +32,7 @@ public final class PolledPage<T> {
             isWaiting = true;
             page = null;
             partitionOfPage = partition;
-            event.out()
-                    .reads()
-                    .readPage(
-                            partition,
-                            ReadLane.BACKGROUND,
-                            read,
-                            event,
-                            (found, at) -> ended(found),
-                            at -> ended(null));
+            event.out().reads().readPage(partition, work, read, event, (found, at) -> ended(found), at -> ended(null));
         }
         Supplier<T> taken = page;
         page = null;

@@ -60,11 +60,17 @@ public final class BackgroundController implements BackgroundAdmission {
      * Work whose steps are larger than a slice. It delays other work by one slice only, and waits out the rest, its
      * <em>debt</em>, alone.
      */
-    private static final Set<BackgroundWork> OF_FILES = EnumSet.of(BackgroundWork.CHECKPOINTS, BackgroundWork.SCRUB);
+    private static final Set<BackgroundWork> OF_FILES =
+            EnumSet.of(BackgroundWork.CHECKPOINTS, BackgroundWork.MERGES, BackgroundWork.COPIES, BackgroundWork.SCRUB);
+
+    /** Reads longer ago than this many bytes do not pay for a slice. */
+    private static final long MAX_PREPAID_BYTES = 4 << 20;
 
     private final boolean isAdaptive;
     private final Map<LatencySignal, SlowSamples> signals = new EnumMap<>(LatencySignal.class);
     private final List<LoopBudget> budgets = new ArrayList<>();
+    /** By kind of work, the bytes that were charged as reads, and that no slice has reported yet. */
+    private final long[] prepaidBytes = new long[BackgroundWork.values().length];
 
     private boolean isStarted;
     private final AdaptiveRate rate = new AdaptiveRate();
@@ -192,6 +198,23 @@ public final class BackgroundController implements BackgroundAdmission {
         return budget;
     }
 
+    @Override
+    public void chargeRead(BackgroundWork work, long bytes, long nowNanos) {
+        start(nowNanos);
+        prepaidBytes[work.ordinal()] = Math.min(MAX_PREPAID_BYTES, prepaidBytes[work.ordinal()] + bytes);
+        windowBytes += bytes;
+        delayAll(nanosFor(bytes, nowNanos), nowNanos);
+    }
+
+    private long nanosFor(long bytes, long nowNanos) {
+        return (long) (bytes * (double) SECOND_NANOS / bytesPerSecond(nowNanos));
+    }
+
+    private void delayAll(long nanos, long nowNanos) {
+        long from = Math.max(nextSliceNanos, nowNanos - MAX_CREDIT_NANOS);
+        nextSliceNanos = Math.min(nowNanos + MAX_DEBT_NANOS, from + nanos);
+    }
+
     /** The work of one kind in one loop or thread. */
     private final class LoopBudget implements BackgroundBudget {
         /** Work that has not asked again for this time no longer waits. */
@@ -259,13 +282,14 @@ public final class BackgroundController implements BackgroundAdmission {
             start(nowNanos);
             slices++;
             bytes += usedBytes;
-            windowBytes += usedBytes;
+            long prepaid = Math.min(usedBytes, prepaidBytes[work.ordinal()]);
+            prepaidBytes[work.ordinal()] -= prepaid;
+            windowBytes += usedBytes - prepaid;
             // The bytes are converted to time at the present rate. All budgets wait for ofAllNanos of it; the rest, if
             // any, is this budget's own debt.
-            long nanos = (long) (usedBytes * (double) SECOND_NANOS / bytesPerSecond(nowNanos));
+            long nanos = nanosFor(usedBytes - prepaid, nowNanos);
             long ofAllNanos = OF_FILES.contains(work) ? Math.min(nanos, SECOND_NANOS / SLICES_A_SECOND) : nanos;
-            long from = Math.max(nextSliceNanos, nowNanos - MAX_CREDIT_NANOS);
-            nextSliceNanos = Math.min(nowNanos + MAX_DEBT_NANOS, from + ofAllNanos);
+            delayAll(ofAllNanos, nowNanos);
             debtNanos = Math.min(MAX_DEBT_NANOS, debtNanos(nowNanos) + nanos - ofAllNanos);
             usedNanos = nowNanos;
         }

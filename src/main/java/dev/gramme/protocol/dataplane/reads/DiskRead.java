@@ -1,8 +1,10 @@
 package dev.gramme.protocol.dataplane.reads;
 
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.dataplane.PlaneEffects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A read from the disk that runs on another thread, so that it does not hold up other requests. A data plane hands this
@@ -14,6 +16,9 @@ public abstract class DiskRead {
 
     /** The kind of read, such as small or background. Each kind has its own threads, so that none delays another. */
     public abstract ReadLane lane();
+
+    /** The background work that is charged for this read; null if it is for a request. */
+    public abstract @Nullable BackgroundWork work();
 
     /** Reads, and keeps the result. May run on any thread. */
     public abstract void run();

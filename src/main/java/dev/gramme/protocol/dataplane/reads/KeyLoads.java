@@ -5,6 +5,7 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.coordinator.OwnDisk;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
@@ -106,10 +107,10 @@ public final class KeyLoads implements OwnDisk {
         return isStalled(key, cluster) && isOnDisk(key, cluster);
     }
 
-    void load(int partition, Key key, Listener listener, PlaneEffects out) {
+    void load(int partition, Key key, @Nullable BackgroundWork work, Listener listener, PlaneEffects out) {
         Load load = inFlight.get(key);
         if (load == null) {
-            load = new Load(partition, key);
+            load = new Load(partition, key, work);
             inFlight.put(key, load);
             out.add(new DataEffect.Read(load));
         }
@@ -148,6 +149,7 @@ public final class KeyLoads implements OwnDisk {
         private final int generation;
 
         private final Key key;
+        private final @Nullable BackgroundWork work;
         private final List<Listener> listeners = new ArrayList<>(1);
         private ReadLane lane = ReadLane.SMALL;
         private long sinceNanos = Long.MAX_VALUE;
@@ -161,15 +163,21 @@ public final class KeyLoads implements OwnDisk {
         /** Whether the loop has written or purged the key during the read, so that the result is stale. */
         private boolean isOvertaken;
 
-        Load(int partition, Key key) {
+        Load(int partition, Key key, @Nullable BackgroundWork work) {
             this.partition = partition;
             this.generation = store.generation(partition);
             this.key = key;
+            this.work = work;
         }
 
         @Override
         public ReadLane lane() {
             return lane;
+        }
+
+        @Override
+        public @Nullable BackgroundWork work() {
+            return work;
         }
 
         @Override

@@ -2,6 +2,7 @@ package dev.gramme.protocol.dataplane.reads;
 
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.PlaneEffects;
@@ -9,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the keys of one event in {@link ParkedEvents} into the cache a few at a time, on other threads, and then emits
@@ -22,6 +24,7 @@ final class KeyWait implements KeyLoads.Listener {
 
     private final long id;
     private final KeyLoads loads;
+    private final @Nullable BackgroundWork work;
     private final Iterator<Key> keys;
     /** Limits the loads in flight according to the sizes of the states that were loaded so far. */
     private final ReadWindow window = new ReadWindow();
@@ -34,9 +37,10 @@ final class KeyWait implements KeyLoads.Listener {
     private long loadedBytes;
     private boolean hasEnded;
 
-    KeyWait(long id, List<Key> keys, KeyLoads loads) {
+    KeyWait(long id, List<Key> keys, @Nullable BackgroundWork work, KeyLoads loads) {
         this.id = id;
         this.keys = keys.iterator();
+        this.work = work;
         this.loads = loads;
     }
 
@@ -57,7 +61,7 @@ final class KeyWait implements KeyLoads.Listener {
             Key key = keys.next();
             if (loads.isOnDisk(key, cluster)) {
                 loadsInFlight++;
-                loads.load(cluster.partitionOf(key), key, this, out);
+                loads.load(cluster.partitionOf(key), key, work, this, out);
             }
         }
         if (isReady()) {

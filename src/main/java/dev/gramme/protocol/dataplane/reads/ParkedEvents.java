@@ -170,7 +170,8 @@ public final class ParkedEvents {
     }
 
     private void park(DataEvent event, List<Key> keys, List<Key> orderedKeys, EventContext context, PlaneEffects out) {
-        KeyWait wait = new KeyWait(++lastId, keys, loads);
+        KeyWait wait =
+                new KeyWait(++lastId, keys, event instanceof DataEvent.Loaded loaded ? loaded.work() : null, loads);
         Parked parked = new Parked(event, wait, keys.getFirst(), orderedKeys, context.nanos(), guard.refused());
         byId.put(lastId, parked);
         messageBytes += parked.messageBytes;

@@ -2,6 +2,7 @@ package dev.gramme.protocol.dataplane.reads;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.UnreadableException;
@@ -61,14 +62,19 @@ public final class PlaneReads implements DiskReads {
 
     @Override
     public void load(List<Key> keys, EventContext event, Consumer<EventContext> then) {
-        if (parked.admits(new DataEvent.Loaded(then, null), keys, event, effects.get())) {
+        load(null, keys, event, then);
+    }
+
+    @Override
+    public void load(@Nullable BackgroundWork work, List<Key> keys, EventContext event, Consumer<EventContext> then) {
+        if (parked.admits(new DataEvent.Loaded(then, null, work), keys, event, effects.get())) {
             then.accept(event);
         }
     }
 
     @Override
     public void loadFor(GetCommand get, EventContext event, Consumer<EventContext> then) {
-        if (parked.admits(new DataEvent.Loaded(then, get), List.of(get.key()), event, effects.get())) {
+        if (parked.admits(new DataEvent.Loaded(then, get, null), List.of(get.key()), event, effects.get())) {
             then.accept(event);
         }
     }
@@ -81,13 +87,35 @@ public final class PlaneReads implements DiskReads {
             EventContext event,
             BiConsumer<Supplier<T>, EventContext> then,
             Consumer<EventContext> startOver) {
+        readPage(partition, lane, null, read, event, then, startOver);
+    }
+
+    @Override
+    public <T> void readPage(
+            int partition,
+            BackgroundWork work,
+            Supplier<T> read,
+            EventContext event,
+            BiConsumer<Supplier<T>, EventContext> then,
+            Consumer<EventContext> startOver) {
+        readPage(partition, ReadLane.BACKGROUND, work, read, event, then, startOver);
+    }
+
+    private <T> void readPage(
+            int partition,
+            ReadLane lane,
+            @Nullable BackgroundWork work,
+            Supplier<T> read,
+            EventContext event,
+            BiConsumer<Supplier<T>, EventContext> then,
+            Consumer<EventContext> startOver) {
         if (!store.hasFile(partition) || pagesInFlight >= MAX_PAGES) {
             then.accept(attempt(read), event);
             return;
         }
         pagesInFlight++;
         Conditions atStart = conditions(partition, event);
-        effects.get().add(new DataEffect.Read(new PageRead<>(lane, read, (page, at) -> {
+        effects.get().add(new DataEffect.Read(new PageRead<>(lane, work, read, (page, at) -> {
             pagesInFlight--;
             if (atStart.equals(conditions(partition, at))) {
                 then.accept(page, at);
@@ -98,10 +126,10 @@ public final class PlaneReads implements DiskReads {
     }
 
     @Override
-    public <T> void runBulk(Supplier<T> step, BiConsumer<Optional<T>, EventContext> then) {
+    public <T> void runBulk(BackgroundWork work, Supplier<T> step, BiConsumer<Optional<T>, EventContext> then) {
         effects.get()
-                .add(new DataEffect.Read(
-                        new PageRead<>(ReadLane.BULK, step, (outcome, at) -> then.accept(unlessFailed(outcome), at))));
+                .add(new DataEffect.Read(new PageRead<>(
+                        ReadLane.BULK, work, step, (outcome, at) -> then.accept(unlessFailed(outcome), at))));
     }
 
     private static <T> Optional<T> unlessFailed(Supplier<T> outcome) {
@@ -133,12 +161,18 @@ public final class PlaneReads implements DiskReads {
 
     private static final class PageRead<T> extends DiskRead {
         private final ReadLane lane;
+        private final @Nullable BackgroundWork work;
         private final Supplier<T> read;
         private final BiConsumer<Supplier<T>, EventContext> then;
         private @Nullable Supplier<T> page;
 
-        PageRead(ReadLane lane, Supplier<T> read, BiConsumer<Supplier<T>, EventContext> then) {
+        PageRead(
+                ReadLane lane,
+                @Nullable BackgroundWork work,
+                Supplier<T> read,
+                BiConsumer<Supplier<T>, EventContext> then) {
             this.lane = lane;
+            this.work = work;
             this.read = read;
             this.then = then;
         }
@@ -146,6 +180,11 @@ public final class PlaneReads implements DiskReads {
         @Override
         public ReadLane lane() {
             return lane;
+        }
+
+        @Override
+        public @Nullable BackgroundWork work() {
+            return work;
         }
 
         @Override

@@ -12,6 +12,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -138,7 +139,7 @@ public final class ExpiredValues {
     /** Handles one page at a time, and leaves failures to the next pass. */
     private final class PartitionSearch {
         private final int partition;
-        private final PolledPage<Found> page = new PolledPage<>();
+        private final PolledPage<Found> page = new PolledPage<>(BackgroundWork.EXPIRY);
         private final StrongExpiries strong = new StrongExpiries(coordinator, pace);
 
         private @Nullable Key last;

@@ -44,6 +44,19 @@ class BackgroundControllerTest {
     }
 
     @Test
+    void work_is_charged_for_the_larger_of_what_it_reads_and_what_it_reports() {
+        BackgroundBudget budget = controller.of(BackgroundWork.EXCHANGES);
+        int millisecond = (int) (BackgroundController.IDLE_BYTES_PER_SECOND / 1_000);
+        controller.chargeRead(BackgroundWork.EXCHANGES, 3 * millisecond, 0);
+        budget.used(2 * millisecond, 0);
+        assertFalse(budget.isOpen(5 * MILLI / 2));
+        assertTrue(budget.isOpen(3 * MILLI));
+        budget.used(3 * millisecond, 3 * MILLI);
+        assertFalse(budget.isOpen(9 * MILLI / 2));
+        assertTrue(budget.isOpen(5 * MILLI));
+    }
+
+    @Test
     void without_the_controller_the_same_clients_wait_much_longer() {
         BackgroundController unlimited = new BackgroundController(BackgroundPace.UNLIMITED);
         SimulatedForeground other =
