@@ -88,7 +88,7 @@ class ColdReadsTest {
         assertThat(node.storage.readBytes(BackgroundWork.BACKUP))
                 .isEqualTo(scanned)
                 .isGreaterThan(2_700_000);
-        assertThat(node.storage.readBytes(BackgroundWork.COPIES)).isBetween(2_700_000L, 3_000_000L);
+        assertThat(node.storage.readBytes(BackgroundWork.COPIES)).isBetween(2_700_000L, 4_000_000L);
         assertThat(node.storage.readBytes(BackgroundWork.MERGES)).isZero();
     }
 

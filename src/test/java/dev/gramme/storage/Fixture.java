@@ -12,6 +12,8 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
@@ -32,6 +34,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Settings, keys, states and helpers for the storage tests. */
@@ -147,6 +150,45 @@ public final class Fixture {
             assertTrue(page.complete() || !page.entries().isEmpty(), "an empty page that is not the last");
         } while (!page.complete());
         return found;
+    }
+
+    /** Reads the digests of a whole partition, as a backup does. */
+    public static Map<Key, Long> digests(NodeStorage storage, int partition, int pageBytes) {
+        Map<Key, Long> found = new LinkedHashMap<>();
+        Key after = null;
+        OwnedStates.Page page;
+        do {
+            page = storage.store().scanDigests(partition, after, null, pageBytes);
+            for (Message.KeyState entry : page.entries()) {
+                after = entry.key();
+                found.put(after, entry.digest());
+            }
+        } while (!page.complete());
+        return found;
+    }
+
+    /** Opens a storage with one partition, in which only the test starts merges. */
+    public static NodeStorage openOnePartition(Path directory) {
+        NodeStorage storage =
+                NodeStorage.open(segments(with(settings(directory), "test", "n1", 1, 3), 32 << 20, 1 << 20));
+        mergeManually(storage);
+        return storage;
+    }
+
+    /** Adds a run to the only partition, with values that expire and do not compress. */
+    public static void flushRun(NodeStorage storage, IntStream numbers, int valueBytes, long counter) {
+        Random random = new Random(counter);
+        persistNow(
+                storage,
+                numbers.mapToObj(number -> {
+                            Content value =
+                                    Content.value(Bytes.of(randomBytes(random, valueBytes)), "application/json");
+                            Version version = new Version(new Dot(1, counter), 7, value.withExpiry(4_000_000_000_000L));
+                            return new Mutation.SetState(
+                                    0, key(number, 1), VersionSet.EMPTY.put(CausalContext.EMPTY, version));
+                        })
+                        .toArray(Mutation[]::new));
+        assertTrue(storage.checkpoint());
     }
 
     public static CompletableFuture<PersistCallback.Outcome> persist(NodeStorage storage, Mutation... mutations) {

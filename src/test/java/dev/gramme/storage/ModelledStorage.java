@@ -181,6 +181,9 @@ final class ModelledStorage implements AutoCloseable {
             assertEquals(model.getOrDefault(key, VersionSet.EMPTY), store.read(0, key), key::toString);
         }
         assertEquals(model, scan());
+        assertEquals(
+                model.values().stream().map(StateDigest::of).toList(),
+                List.copyOf(Fixture.digests(storage, 0, 5_000).values()));
         for (KeyRange range : List.of(
                 new KeyRange("b", Bytes.EMPTY, FullName.of(Bytes.EMPTY), null, true, false),
                 KeyRange.ofRecords("b", Bytes.utf8("queue"), Bytes.EMPTY, null, true))) {

@@ -24,6 +24,7 @@ import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.PowerFailureDisk;
+import dev.gramme.storage.run.RunEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -84,6 +85,7 @@ class PowerFailureTest {
     Path temporary;
 
     private final Map<Event, Integer> seen = new EnumMap<>(Event.class);
+    private boolean hasReadDigestPage;
 
     @Test
     void a_power_failure_loses_nothing_that_was_forced() throws IOException {
@@ -91,6 +93,7 @@ class PowerFailureTest {
             assertEquals(List.of(), new Run(seed, false).run(), "seed " + seed);
         }
         assertTrue(seen.size() == Event.values().length, "this proves less than it should: " + seen);
+        assertTrue(hasReadDigestPage);
     }
 
     /** Otherwise the test above would prove nothing. */
@@ -165,7 +168,7 @@ class PowerFailureTest {
             int number = random.nextInt(KEYS);
             int partition = partition(number);
             switch (event) {
-                case PUT -> put(number, Content.value(Bytes.of(new byte[valueBytes()]), "text/plain"));
+                case PUT -> put(number, Content.value(Bytes.of(value()), "text/plain"));
                 case DELETE -> put(number, Content.delete());
                 case PURGE -> purge(number);
                 case HINT -> {
@@ -198,8 +201,10 @@ class PowerFailureTest {
             }
         }
 
-        private int valueBytes() {
-            return random.nextInt(random.nextInt(8) == 0 ? 9_000 : 1_500);
+        /** Half of them do not compress, so that their runs get pages of digests. */
+        private byte[] value() {
+            int bytes = random.nextInt(random.nextInt(8) == 0 ? 9_000 : 1_500);
+            return counter % 2 == 0 ? new byte[bytes] : Fixture.randomBytes(new Random(counter), bytes);
         }
 
         private VersionSet next(Content content) {
@@ -299,6 +304,24 @@ class PowerFailureTest {
                     wrong.add("partition " + partition + " has forgotten a fence");
                 }
                 purgedFences[partition] = storage.store().purgedFence(partition).value();
+                if (wrong.isEmpty()) {
+                    checkDigests(partition);
+                }
+            }
+        }
+
+        private void checkDigests(int partition) {
+            List<Long> ofStates = Fixture.scan(storage, partition, 1 << 20).values().stream()
+                    .map(StateDigest::of)
+                    .toList();
+            if (!ofStates.equals(
+                    List.copyOf(Fixture.digests(storage, partition, 1 << 20).values()))) {
+                wrong.add("the digests of partition " + partition + " do not match its states");
+            }
+            if (storage.store().hasFile(partition)) {
+                RunEntry first = Fixture.partitionFiles(storage)
+                        .query(partition, file -> file.digests(new byte[0]).next());
+                hasReadDigestPage |= first != null && first.isHeader();
             }
         }
 

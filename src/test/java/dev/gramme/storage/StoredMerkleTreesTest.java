@@ -217,11 +217,7 @@ class StoredMerkleTreesTest {
         Files.write(path, bytes);
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             build(storage.merkleTrees(), 1);
-            assertThrows(StoreBrokenException.class, () -> {
-                for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
-                    storage.merkleTrees().keys(1, leaf, null, 1_000);
-                }
-            });
+            assertThrows(StoreBrokenException.class, () -> Fixture.scan(storage, 1, 1 << 20));
             assertEquals(1, storage.status().damage().size());
             assertFalse(storage.merkleTrees().isReady(1));
             persistNow(storage, set(1, state(5, "after")));

@@ -13,11 +13,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets a second H2 MVStore read a file that another one may have open, to look for damage or to salvage what is intact.
  * It ignores the lock that the first one holds, reads from the disk instead of that store's memory, and remembers where
- * it read last, to locate the damage. Nothing may commit to the file meanwhile.
+ * it read last, to locate the damage. Nothing may commit to the file meanwhile, unless the version is pinned.
  */
 public final class ReadOnlyStoreFile extends StoreFile implements AutoCloseable {
     /** So that no page is read twice while the file is open. */
     private static final int CACHE_MEGABYTES = 2;
+    /** A smaller page is not worth a second read. */
+    private static final int MIN_TRIMMED_BYTES = 2 << 10;
 
     private long lastOffset;
     private long bytesRead;
@@ -64,6 +66,25 @@ public final class ReadOnlyStoreFile extends StoreFile implements AutoCloseable 
     @Override
     public ByteBuffer readFully(@Nullable SFChunk chunk, long offset, int length) {
         lastOffset = offset;
+        return chunk == null || length < MIN_TRIMMED_BYTES
+                ? read(chunk, offset, length)
+                : readPage(chunk, offset, length);
+    }
+
+    /** MVStore rounds the length of a page up by as much as half. The page's first field has the true one. */
+    private ByteBuffer readPage(SFChunk chunk, long offset, int maxLength) {
+        int least = maxLength / 2;
+        ByteBuffer first = read(chunk, offset, least);
+        int length = Math.clamp(first.getInt(0), least, maxLength);
+        return length == least
+                ? first
+                : ByteBuffer.allocate(length)
+                        .put(first)
+                        .put(read(chunk, offset + least, length - least))
+                        .flip();
+    }
+
+    private ByteBuffer read(@Nullable SFChunk chunk, long offset, int length) {
         bytesRead += length;
         return super.readFully(chunk, offset, length);
     }

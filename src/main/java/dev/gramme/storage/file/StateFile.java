@@ -134,8 +134,8 @@ public final class StateFile {
     }
 
     /**
-     * Opens a file a second time, to read it from the disk. Nothing may commit to it meanwhile. {@link #abandon} closes
-     * it.
+     * Opens a file a second time, to read it from the disk. Nothing may commit to it meanwhile, unless the version is
+     * pinned. {@link #abandon} closes it.
      *
      * @return null if nothing was ever committed to it
      * @throws StoreBrokenException if it can't be opened

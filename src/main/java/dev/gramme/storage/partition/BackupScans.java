@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class BackupScans {
     /** Each key counts as at least this much of a page. */
     private static final int ENTRY_BYTES = 256;
+    /** The same for a key without its state. */
+    private static final int DIGEST_BYTES = 128;
 
     private BackupScans() {}
 
@@ -35,6 +37,11 @@ final class BackupScans {
         Digests(@Nullable Key until, int maxBytes) {
             this.until = until;
             this.bytesLeft = maxBytes;
+        }
+
+        @Override
+        public EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
+            return file.digests(firstRecord);
         }
 
         @Override
@@ -61,7 +68,7 @@ final class BackupScans {
 
         private void add(Key key, long digest) {
             entries.add(new Message.KeyState(key, digest, VersionSet.EMPTY));
-            bytesLeft -= Math.max(ENTRY_BYTES, key.sizeBytes());
+            bytesLeft -= Math.max(DIGEST_BYTES, key.sizeBytes());
         }
 
         @Override

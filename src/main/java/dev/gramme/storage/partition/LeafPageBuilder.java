@@ -5,6 +5,7 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.run.EntryCursor;
 import dev.gramme.storage.run.RunEntry;
 import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
@@ -25,6 +26,11 @@ final class LeafPageBuilder implements PartitionScan.PageBuilder<Message.Leaf> {
         this.leaf = leaf;
         this.partitions = partitions;
         this.maxEntries = maxEntries;
+    }
+
+    @Override
+    public EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
+        return file.digests(firstRecord);
     }
 
     @Override

@@ -118,6 +118,10 @@ public final class PartitionFiles {
         onChange.run();
     }
 
+    boolean isOpen(int partition, RunFile file) {
+        return open.get(partition) == file;
+    }
+
     /** Whether the file certainly has no state for this key, encoded by {@code StateKeys}. It never waits. */
     boolean isSurelyAbsent(int partition, byte[] record) {
         RunFile file = open.get(partition);

@@ -40,6 +40,11 @@ final class PartitionScan<P> implements LayeredRead<P> {
 
     /** Collects the entries of a page. */
     interface PageBuilder<P> {
+        /** Opens the file's entries by token. Those that are not wanted may be missing or outdated. */
+        default EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
+            return file.cursor(Section.STATES.key(firstRecord), false);
+        }
+
         boolean isFull();
 
         /** Whether {@code key} and all keys behind it are not wanted. */
@@ -84,8 +89,8 @@ final class PartitionScan<P> implements LayeredRead<P> {
 
     @Override
     public P with(@Nullable Snapshot file) {
-        EntryCursor cursor = file == null ? EntryCursor.EMPTY : file.cursor(Section.STATES.key(first(after)), false);
         PageBuilder<P> page = newPage.get();
+        EntryCursor cursor = file == null ? EntryCursor.EMPTY : page.entriesOf(file, first(after));
         Stored stored = next(cursor, page);
         int taken = 0;
         while (taken < recent.size() || stored != null) {

@@ -6,6 +6,8 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.ReplicaStore.Entry;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.run.EntryCursor;
 import dev.gramme.storage.run.RunEntry;
 import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
@@ -30,6 +32,14 @@ final class StatePageBuilder implements PartitionScan.PageBuilder<Page> {
         this.until = until;
         this.maxBytes = maxBytes;
         this.minEntryBytes = minEntryBytes;
+    }
+
+    /** An incremental backup fetches each changed key by a scan of its token, which should cost no more than a get. */
+    @Override
+    public EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
+        return firstRecord.length >= Long.BYTES && endsBefore(Key.positionBefore(StateKeys.token(firstRecord) + 1))
+                ? file.statesOfToken(firstRecord)
+                : PartitionScan.PageBuilder.super.entriesOf(file, firstRecord);
     }
 
     @Override

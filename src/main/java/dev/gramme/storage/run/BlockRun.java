@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sorted run of a partition's file. It is an MVStore map of its own, whose values are called <em>pages</em>: the
  * compressed {@linkplain Block blocks} of entries, each under the lowest key of its range, then the Bloom filters, the
- * {@link ParentFilters}, the {@link RunSummary}, and the {@linkplain #endOfStretch stretches}. {@link RunWriter}
- * writes it once, and it never changes.
+ * {@link DigestPages}, the {@link ParentFilters}, the {@link RunSummary}, and the {@linkplain #endOfStretch stretches}.
+ * {@link RunWriter} writes it once, and it never changes.
  *
  * <p>No block spans two sections, and each block names the start of the next, so a missing block makes a read fail.
  */
@@ -219,6 +219,20 @@ final class BlockRun implements Run {
             return EntryCursor.EMPTY;
         }
         return backwards ? new Backwards(from) : new Forwards(from);
+    }
+
+    @Override
+    public EntryCursor digests(byte[] from) {
+        return hasDigestPages() ? new DigestPages(store, this, from).entries() : cursor(from, false);
+    }
+
+    @Override
+    public EntryCursor statesWithDigestCheck(byte[] from) {
+        return hasDigestPages() ? new DigestPages(store, this, from).checkedStates() : cursor(from, false);
+    }
+
+    private boolean hasDigestPages() {
+        return (summary.sections() & RunSummary.DIGEST_PAGES) != 0;
     }
 
     private final class Forwards implements EntryCursor {

@@ -8,6 +8,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.OldLeaves;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateFormat;
 import dev.gramme.storage.file.StateKeys;

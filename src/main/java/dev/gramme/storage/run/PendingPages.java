@@ -33,8 +33,13 @@ final class PendingPages {
         this.map = map;
     }
 
+    /** About how much of the file a page takes. */
+    static long storedBytes(byte[] key, byte[] value) {
+        return PAGE_OVERHEAD_BYTES + 2L * key.length + value.length;
+    }
+
     void add(byte[] key, byte[] value) {
-        long bytes = PAGE_OVERHEAD_BYTES + 2L * key.length + value.length;
+        long bytes = storedBytes(key, value);
         if (pendingBytes + bytes > PIECE_BYTES) {
             commit();
         }

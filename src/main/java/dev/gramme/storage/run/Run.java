@@ -40,6 +40,16 @@ public sealed interface Run permits BlockRun, OldTree {
     /** Walks from a key upwards, or over the keys below it downwards, to the end of that key's section. */
     EntryCursor cursor(byte[] from, boolean backwards);
 
+    /** As {@link #cursor} upwards in {@code STATES}, but may return only the headers, which reads much less. */
+    default EntryCursor digests(byte[] from) {
+        return cursor(from, false);
+    }
+
+    /** As {@link #cursor} upwards in {@code STATES}, but fails where {@link #digests} would differ. */
+    default EntryCursor statesWithDigestCheck(byte[] from) {
+        return cursor(from, false);
+    }
+
     /**
      * Returns the key at which a walk reaches the end of the <em>stretch</em> that includes this key. A stretch is a
      * long sequence of tombstones and removal markers in {@code RECORDS} or {@code NAMES}. If the run has recorded none

@@ -13,7 +13,8 @@ import java.util.TreeMap;
  * With them, reads skip the run or find the right one of its Bloom filters, each of which covers a range of tokens, and
  * merges are planned.
  *
- * @param sections a bit for each {@link Section} (part of the run) with entries, by its ordinal
+ * @param sections a bit for each {@link Section} (part of the run) with entries, by its ordinal, and
+ *     {@link #DIGEST_PAGES}
  * @param storedBytes about how much of the file the run takes
  * @param weight the uncompressed size of the run's states and their removals: see {@link RunEntry#weight}
  * @param filterStarts the lowest token of each filter
@@ -23,6 +24,9 @@ import java.util.TreeMap;
 @SuppressWarnings("ArrayRecordComponent")
 record RunSummary(
         int sections, long storedBytes, long weight, long[] filterStarts, long lastToken, Map<Integer, Long> earliest) {
+    /** The bit that says that the run has {@link DigestPages}. Older versions ignore it. */
+    static final int DIGEST_PAGES = 1 << 31;
+
     RunSummary {
         earliest = Map.copyOf(earliest);
     }

@@ -44,6 +44,7 @@ final class RunWriter {
     private final LongStream.Builder filterHandles = LongStream.builder();
     private int filters;
     private final ParentFilters.Writer parents;
+    private final DigestPages.Writer digests;
 
     /**
      * The earliest time at which a key may be purged or expire, for each group of {@link Deadlines}, so that searches
@@ -60,6 +61,7 @@ final class RunWriter {
         this.id = file.newRunId();
         this.pages = new PendingPages(file, BlockRun.mapName(id), map -> {});
         this.parents = new ParentFilters.Writer(pages);
+        this.digests = new DigestPages.Writer(pages);
     }
 
     void addAll(EntryCursor entries) {
@@ -97,6 +99,7 @@ final class RunWriter {
         weight += entry.weight();
         if (section == Section.STATES) {
             addToken(entry.token());
+            digests.add(entry);
         } else if (section == Section.RECORDS) {
             parents.add(entry.key());
         } else if (!entry.isRemoval() && (section == Section.PURGE_TIMES || section == Section.ITEM_TIMES)) {
@@ -107,7 +110,11 @@ final class RunWriter {
     private void endBlock(byte[] nextStart) {
         if (block.size() > 0) {
             Block.writeEnd(block, nextStart);
-            pages.add(blockStart, compression.pack(block.array(), block.size()));
+            byte[] packed = compression.pack(block.array(), block.size());
+            pages.add(blockStart, packed);
+            if (Section.of(blockStart) == Section.STATES) {
+                digests.blockEnded(nextStart, packed.length);
+            }
             block.clear();
         }
         blockStart = nextStart;
@@ -163,6 +170,7 @@ final class RunWriter {
         endStretch();
         endFilter();
         parents.finish();
+        sections |= digests.hasPages() ? RunSummary.DIGEST_PAGES : 0;
         RunSummary summary = new RunSummary(
                 sections, pages.totalBytes(), weight, filterStarts.build().toArray(), lastToken, earliest);
         pages.add(BlockRun.SUMMARY, summary.encode());

@@ -200,7 +200,27 @@ public final class Snapshot implements AutoCloseable {
      * @throws dev.gramme.protocol.replica.IndexNotReadyException for the names in a file from before format 11
      */
     public EntryCursor cursor(byte[] from, boolean backwards) {
-        EntryCursor merged = MergingCursor.over(runs, from, backwards);
+        return countingRemovals(MergingCursor.over(runs, from, backwards));
+    }
+
+    /** As {@link #cursor} over the states, but may return only their headers: see {@link DigestPages}. */
+    public EntryCursor digests(byte[] firstRecord) {
+        byte[] from = Section.STATES.key(firstRecord);
+        return countingRemovals(
+                new MergingCursor(runs.stream().map(run -> run.digests(from)).toList(), false));
+    }
+
+    /**
+     * As {@link #cursor} over the states, but reads only the runs that may have the token of {@code firstRecord}. The
+     * caller must stop at the first entry with another token, which may be outdated.
+     */
+    public EntryCursor statesOfToken(byte[] firstRecord) {
+        long token = StateKeys.token(firstRecord);
+        return MergingCursor.over(
+                runs.stream().filter(run -> run.mayContain(token)).toList(), Section.STATES.key(firstRecord), false);
+    }
+
+    private EntryCursor countingRemovals(EntryCursor merged) {
         return () -> {
             RunEntry next = merged.next();
             if (next != null && next.isRemoval()) {
@@ -210,11 +230,11 @@ public final class Snapshot implements AutoCloseable {
         };
     }
 
-    /** As {@link #cursor} over the states. It also checks that each run's Bloom filters let all its keys pass. */
-    public EntryCursor statesWithFilterCheck(byte[] firstRecord) {
+    /** As {@link #cursor} over the states. It also checks each run's Bloom filters and pages of digests against them. */
+    public EntryCursor checkedStates(byte[] firstRecord) {
         List<EntryCursor> cursors = new ArrayList<>();
         for (Run run : runs) {
-            EntryCursor entries = run.cursor(Section.STATES.key(firstRecord), false);
+            EntryCursor entries = run.statesWithDigestCheck(Section.STATES.key(firstRecord));
             cursors.add(() -> {
                 RunEntry next = entries.next();
                 if (next != null && !run.mayContain(next.token())) {

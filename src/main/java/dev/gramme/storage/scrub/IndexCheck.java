@@ -4,7 +4,6 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.file.IndexKeys;
-import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFormat;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.run.EntryCursor;
@@ -16,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,19 +33,37 @@ import org.jspecify.annotations.Nullable;
  * visibility.
  */
 final class IndexCheck {
+    /** The most keys of a slice that are looked up in the other order. */
+    private static final int SAMPLES = 16;
+    /** Beyond {@link #FREE_SAMPLED_BYTES}, these lookups take at most 1/8 of all that is read. */
+    private static final int SAMPLED_SHARE = 8;
+
+    private static final int FREE_SAMPLED_BYTES = 256 << 10;
+
     private final Path path;
     private final int partitions;
+    private final LongSupplier bytesRead;
     private final Deque<Section> sectionsLeft = new ArrayDeque<>(EnumSet.range(Section.RECORDS, Section.BUCKETS));
     /** The key at which the next slice begins, within the first of {@link #sectionsLeft}. */
     private byte[] next = {};
 
+    /** The version in which {@link #entries} continues at {@link #next}; null if there is none. */
+    private @Nullable Snapshot fileOfEntries;
+
+    private EntryCursor entries = EntryCursor.EMPTY;
+    private long sampledBytes;
+
     /** Describes a difference between the two orders; null while none was found. */
     private @Nullable String mismatch;
 
-    /** @param partitions Q */
-    IndexCheck(Path path, int partitions) {
+    /**
+     * @param partitions Q
+     * @param bytesRead counts all that the scrub reads from this file
+     */
+    IndexCheck(Path path, int partitions, LongSupplier bytesRead) {
         this.path = path;
         this.partitions = partitions;
+        this.bytesRead = bytesRead;
     }
 
     boolean isDone() {
@@ -56,14 +74,26 @@ final class IndexCheck {
      * Checks an entry in token order. For a key with a sort key that entry is only a <em>header</em>, with digest and
      * visibility, and checking its digest looks the state up by name.
      *
-     * @param isSample whether to look it up by its name too
+     * @param number of the state within its slice
      */
-    void checkState(Snapshot file, RunEntry entry, boolean isSample) {
-        if (isSample || !entry.isHeader()) {
-            checkDigest(file, entry);
+    void checkState(Snapshot file, RunEntry entry, long number) {
+        if (entry.isHeader()) {
+            sample(number, () -> checkDigest(file, entry));
+            return;
         }
-        if (isSample && !entry.isHeader() && !file.isOld()) {
-            compare(entry, file.find(Section.NAMES.key(IndexKeys.ofRecord(entry.name())), entry.name()));
+        checkDigest(file, entry);
+        if (!file.isOld()) {
+            sample(
+                    number,
+                    () -> compare(entry, file.find(Section.NAMES.key(IndexKeys.ofRecord(entry.name())), entry.name())));
+        }
+    }
+
+    private void sample(long number, Runnable lookUp) {
+        long before = bytesRead.getAsLong();
+        if (number < SAMPLES && sampledBytes <= FREE_SAMPLED_BYTES + before / SAMPLED_SHARE) {
+            lookUp.run();
+            sampledBytes += bytesRead.getAsLong() - before;
         }
     }
 
@@ -83,20 +113,21 @@ final class IndexCheck {
     /**
      * Reads the next slice.
      *
-     * @param endBytes the slice ends when {@code bytes}, which counts the reads of {@code file}, has reached this count
+     * @param endBytes the slice ends when the count of bytes read has reached this
      * @return a description of the mismatch that this method or {@link #checkState} has found; null if the index is
      *     correct so far
      */
     @Nullable
-    String read(Snapshot file, ReadOnlyStoreFile bytes, long endBytes) {
+    String read(Snapshot file, long endBytes) {
         if (file.isOld()) {
             // A file from an earlier release will be converted from its states alone, so its other sections don't
             // matter.
             sectionsLeft.retainAll(Set.of(Section.RECORDS));
         }
-        while (mismatch == null && !isDone() && readSection(sectionsLeft.element(), file, bytes, endBytes)) {
+        while (mismatch == null && !isDone() && readSection(sectionsLeft.element(), file, endBytes)) {
             sectionsLeft.remove();
             next = new byte[0];
+            fileOfEntries = null;
         }
         if (isDone()) {
             file.readListingAids();
@@ -105,18 +136,23 @@ final class IndexCheck {
     }
 
     /** Returns whether it has reached the section's end. */
-    private boolean readSection(Section section, Snapshot file, ReadOnlyStoreFile bytes, long endBytes) {
-        int samples = section == Section.RECORDS || section == Section.NAMES ? PartitionCheck.SAMPLES : 0;
-        EntryCursor entries = file.cursor(section.key(next), false);
-        for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
+    private boolean readSection(Section section, Snapshot file, long endBytes) {
+        if (fileOfEntries != file) {
+            entries = file.cursor(section.key(next), false);
+            fileOfEntries = file;
+        }
+        long number = 0;
+        while (entries.next() instanceof RunEntry entry) {
             if (!entry.isRemoval() && section == Section.RECORDS) {
                 checkDigest(file, entry);
             }
-            if (!entry.isRemoval() && samples-- > 0) {
-                byte[] record = StateKeys.of(IndexKeys.key(entry.name(), partitions));
-                compare(entry, file.find(Section.STATES.key(record), record));
+            if (!entry.isRemoval() && (section == Section.RECORDS || section == Section.NAMES)) {
+                sample(number++, () -> {
+                    byte[] record = StateKeys.of(IndexKeys.key(entry.name(), partitions));
+                    compare(entry, file.find(Section.STATES.key(record), record));
+                });
             }
-            if (bytes.bytesRead() >= endBytes) {
+            if (bytesRead.getAsLong() >= endBytes) {
                 next = Bytes.of(entry.name()).next().array();
                 return false;
             }

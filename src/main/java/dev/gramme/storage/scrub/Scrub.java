@@ -231,6 +231,8 @@ public final class Scrub implements Runnable {
         } catch (RuntimeException | LinkageError failure) {
             LOG.log(System.Logger.Level.WARNING, "A part could not be scrubbed; the next scrub retries it", failure);
             return false;
+        } finally {
+            task.close();
         }
     }
 

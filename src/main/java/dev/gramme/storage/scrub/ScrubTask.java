@@ -7,4 +7,7 @@ package dev.gramme.storage.scrub;
  */
 public interface ScrubTask {
     ScrubSlice next();
+
+    /** Releases what the task keeps open between slices, whether or not it has finished. */
+    default void close() {}
 }

@@ -7,8 +7,8 @@
  * immediately when an operator requests it.
  *
  * <p>It reads the bytes of the files, not the pages that an open store has in memory
- * ({@link dev.gramme.storage.file.ReadOnlyStoreFile}). It works in small slices, because nothing may commit to a file
- * meanwhile.
+ * ({@link dev.gramme.storage.file.ReadOnlyStoreFile}). It works in small slices, between which it yields to clients. A
+ * partition's file is read at a pinned version, so that flushes and merges need not wait.
  *
  * <p>A damaged partition or hint file is quarantined, as if a reader had found the damage. Damage in the log or in a
  * metadata file loses nothing while the node runs, because everything in them is also in memory: the node writes it

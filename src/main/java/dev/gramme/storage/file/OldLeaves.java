@@ -1,18 +1,17 @@
-package dev.gramme.storage.run;
+package dev.gramme.storage.file;
 
 import dev.gramme.protocol.antientropy.MerkleTree;
-import dev.gramme.storage.file.StateFile;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.h2.mvstore.MVMap;
 
 /**
- * Reads the leaves of the Merkle tree from a partition's file of an earlier release ({@link OldTree}). Each leaf is a
+ * Reads the leaves of the Merkle tree from a partition's file of an earlier release ({@code OldTree}). Each leaf is a
  * 64-bit sum, kept in two MVStore maps. The first has 64 leaves in each entry, and one more entry for the number of
  * leaves. The second has a single entry with amounts that are still to be added: pairs of a leaf's index (2 bytes) and
  * an amount (8).
  */
-final class OldLeaves {
+public final class OldLeaves {
     private static final String LEAVES = "leaves-3";
     private static final String DIFFERENCES = "leaves-gathered-3";
     private static final int ENTRY_LEAVES = 64;
@@ -22,7 +21,7 @@ final class OldLeaves {
     private final MVMap<byte[], byte[]> entries;
     private final MVMap<byte[], byte[]> differences;
 
-    OldLeaves(StateFile store) {
+    public OldLeaves(StateFile store) {
         this.entries = store.map(LEAVES);
         this.differences = store.map(DIFFERENCES);
         if (!entries.containsKey(NUMBER_OF_LEAVES)) {
@@ -30,11 +29,11 @@ final class OldLeaves {
         }
     }
 
-    static boolean areIn(StateFile store) {
+    public static boolean areIn(StateFile store) {
         return store.hasMap(LEAVES);
     }
 
-    long[] read() {
+    public long[] read() {
         long[] leaves = new long[MerkleTree.LEAVES];
         entries.forEach((key, saved) -> {
             if (!Arrays.equals(key, NUMBER_OF_LEAVES)) {

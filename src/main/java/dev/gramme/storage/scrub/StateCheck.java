@@ -1,0 +1,86 @@
+package dev.gramme.storage.scrub;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.Snapshot;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the states of one version of a partition's file in token order, and compares each stored leaf of the Merkle
+ * tree with the sum of its states' hashes. It can't be used any more after it has thrown.
+ */
+final class StateCheck {
+    private final Snapshot file;
+    private final Path path;
+    private final int partition;
+    private final int partitions;
+    private final long[] expected;
+    private final EntryCursor cursor;
+
+    private @Nullable RunEntry next;
+    private int leaf;
+    private long sum;
+
+    /** @param partitions Q */
+    StateCheck(Snapshot file, Path path, int partition, int partitions, int firstLeaf) {
+        this.file = file;
+        this.path = path;
+        this.partition = partition;
+        this.partitions = partitions;
+        this.expected = file.leaves();
+        this.leaf = firstLeaf;
+        this.cursor = file.checkedStates(
+                StateKeys.of(Key.positionBefore(MerkleTree.firstTokenHigh(partition, firstLeaf, partitions))));
+        this.next = cursor.next();
+    }
+
+    /** The first leaf that is not checked yet; {@link MerkleTree#LEAVES} at the end. */
+    int leaf() {
+        return leaf;
+    }
+
+    /** Reads whole leaves, at least one, until it {@code isEnough}. Returns how many states they have. */
+    long read(IndexCheck index, BooleanSupplier isEnough) {
+        long records = 0;
+        for (; next != null; next = cursor.next()) {
+            Key key = StateKeys.key(next.name());
+            int leafOfKey = MerkleTree.leafOf(key.token(), partitions);
+            if (key.token().partition(partitions) != partition || leafOfKey < leaf) {
+                throw broken("has a key in the wrong place: " + StateFormat.fingerprint(next.name()));
+            }
+            if (leafOfKey > leaf) {
+                advanceTo(leafOfKey);
+                if (isEnough.getAsBoolean()) {
+                    return records;
+                }
+            }
+            if (!next.isRemoval()) {
+                index.checkState(file, next, records++);
+                sum += MerkleTree.entryHash(key.token(), next.digest());
+            }
+        }
+        advanceTo(MerkleTree.LEAVES);
+        return records;
+    }
+
+    /** All states before this leaf have been read. */
+    private void advanceTo(int nextLeaf) {
+        for (; leaf < nextLeaf; leaf++) {
+            if (sum != expected[leaf]) {
+                throw broken("has records that do not match leaf " + leaf + " of its Merkle tree");
+            }
+            sum = 0;
+        }
+    }
+
+    private StoreBrokenException broken(String what) {
+        return new StoreBrokenException("the file " + path + " " + what);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.gramme.storage.scrub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.storage.Fixture;
+import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.partition.PartitionCompaction;
+import dev.gramme.storage.partition.PartitionFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PartitionCheckTest {
+    @TempDir
+    private Path directory;
+
+    private NodeStorage storage;
+    private PartitionFiles files;
+    private Path file;
+    private PartitionCheck check;
+    private long records;
+    private long bytes;
+    private long counter;
+
+    @BeforeEach
+    void open() {
+        storage = Fixture.openOnePartition(directory);
+        files = Fixture.partitionFiles(storage);
+        file = files.context().partitionFile(0);
+        check = new PartitionCheck(files, file, 0, 1);
+    }
+
+    @AfterEach
+    void close() {
+        check.close();
+        storage.close();
+    }
+
+    private void fill(int keys, int runs, int valueBytes) {
+        for (int run = 0; run < runs; run++) {
+            Fixture.flushRun(
+                    storage, IntStream.range(run * keys / runs, (run + 1) * keys / runs), valueBytes, ++counter);
+        }
+    }
+
+    /** Returns whether more follows. */
+    private boolean readSoundSlice() {
+        ScrubSlice slice = check.next();
+        assertThat(slice.found()).isEmpty();
+        records += slice.records();
+        bytes += slice.bytes();
+        return slice.more();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2500, 1000", "25000, 1000"})
+    @Tag("slow")
+    void a_file_that_changes_after_each_slice_is_read_about_once(int keys, int valueBytes) throws IOException {
+        fill(keys, 7, valueBytes);
+
+        while (readSoundSlice()) {
+            fill(1, 1, valueBytes);
+        }
+
+        assertThat(records).isEqualTo(keys);
+        assertThat(bytes).isLessThan(Files.size(file) * 5 / 4);
+    }
+
+    @Test
+    void a_slice_does_not_need_the_lock_of_flushes() {
+        fill(600, 1, 9_000);
+        assertThat(readSoundSlice()).isTrue();
+
+        assertThat(files.<Boolean>exclusively(
+                        0, () -> Fixture.await(CompletableFuture.supplyAsync(this::readSoundSlice))))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void runs_that_are_merged_away_or_copied_during_the_scrub_are_no_damage(boolean isCopy) throws IOException {
+        fill(500, 8, 9_000);
+        assertThat(readSoundSlice()).isTrue();
+
+        // The later runs could take the space of those that the scrub is reading.
+        files.compaction().run(new PartitionCompaction.Task(0, isCopy), bytes -> true);
+        fill(500, 5, 9_000);
+        int slices = 0;
+        while (readSoundSlice()) {
+            assertThat(++slices).isLessThan(10);
+        }
+
+        assertThat(records).isEqualTo(500);
+        assertThat(storage.status().damage()).isEmpty();
+    }
+}
