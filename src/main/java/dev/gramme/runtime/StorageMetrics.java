@@ -5,6 +5,7 @@ import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.StorageStatus;
+import dev.gramme.storage.log.LogPause;
 import dev.gramme.storage.scrub.ScrubStatus;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
@@ -14,6 +15,7 @@ import java.util.function.ToLongFunction;
  */
 final class StorageMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
+    private static final double NANOS_PER_SECOND = 1e9;
 
     private final NodeStorage storage;
     private final AntiEntropy antiEntropy;
@@ -80,6 +82,7 @@ final class StorageMetrics {
                 "gramme.files.unavailable",
                 "Files of the data directory that this node can't open or read at the moment; it keeps trying",
                 s -> s.unavailableFiles().size());
+        registerLogPauses();
         registerFiles();
         scrub("gramme.scrub.records", "Records that the scrub has read and found intact", ScrubStatus::records);
         scrub("gramme.scrub.bytes", "Bytes that the scrub has read from the disk", ScrubStatus::bytes);
@@ -92,6 +95,17 @@ final class StorageMetrics {
                 "gramme.scrub.last.complete.seconds",
                 "Unix time at which the scrub had last read everything on the disk; 0 if it never has",
                 () -> storage.scrub().status().completeMillis() / MILLIS_PER_SECOND);
+    }
+
+    private void registerLogPauses() {
+        for (LogPause reason : LogPause.values()) {
+            metrics.counter(
+                    "gramme.log.paused.seconds",
+                    "Time for which the commit log has held writes back",
+                    () -> storage.logPausedNanos(reason) / NANOS_PER_SECOND,
+                    "reason",
+                    reason.label());
+        }
     }
 
     private void registerFiles() {

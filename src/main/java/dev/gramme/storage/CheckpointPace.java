@@ -1,6 +1,8 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.memory.Cells;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,7 @@ final class CheckpointPace {
     private final LogWriter log;
     private final SpaceMonitor space;
     private final FilePause pause;
+    private final FilePause compactionPause;
     private final AtomicInteger waitingThreads = new AtomicInteger();
     private volatile boolean stopping;
     private volatile boolean isUrgent;
@@ -35,10 +38,12 @@ final class CheckpointPace {
         this.log = log;
         this.space = space;
         this.pause = new FilePause(settings.partitions());
+        this.compactionPause = new FilePause(1);
     }
 
-    void setBudget(BackgroundBudget given) {
-        pause.setBudget(given);
+    void setBudgets(BackgroundBudgets given) {
+        pause.setBudget(given.of(BackgroundWork.CHECKPOINTS));
+        compactionPause.setBudget(given.of(BackgroundWork.CHECKPOINTS));
     }
 
     /** Suspends all pauses, or resumes them. */
@@ -83,12 +88,11 @@ final class CheckpointPace {
     /**
      * Pauses after a part of a compaction.
      *
-     * @return false if the compaction must be given up: the node stops, or a checkpoint is urgent and can't run during
-     *     it
+     * @return false if the compaction must be given up, because the node stops
      */
     boolean restInCompaction(long bytes) {
-        pause.afterBytes(bytes, this::mayRest);
-        return mayRest();
+        compactionPause.afterBytes(bytes, this::mayRest);
+        return !stopping;
     }
 
     private boolean mayRest() {

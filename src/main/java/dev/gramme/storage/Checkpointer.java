@@ -1,6 +1,6 @@
 package dev.gramme.storage;
 
-import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogWriter;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a checkpoint is due, and runs it in a thread of its own. When the memtables or the log have grown large
  * enough, it writes the files that changed most. All files are written when clients have become quiet, or after
- * {@link #MAX_AGE_MILLIS}. Between checkpoints the thread compacts the hints.
+ * {@link #MAX_AGE_MILLIS}. The thread also starts the {@link HintCompaction}.
  *
  * <p>Other threads run checkpoints too, at shutdown and to install a transferred file; this object's lock lets only one
  * run at a time.
@@ -95,9 +95,9 @@ public final class Checkpointer implements Runnable {
         return checkpoints;
     }
 
-    /** Pauses between files as this budget says, from now on. */
-    void pacedBy(BackgroundBudget budget) {
-        pace.setBudget(budget);
+    /** Pauses between files as these budgets say, from now on. */
+    void pacedBy(BackgroundBudgets budgets) {
+        pace.setBudgets(budgets);
     }
 
     void stop() {
@@ -163,8 +163,8 @@ public final class Checkpointer implements Runnable {
                 requested |= wasRequested;
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
             }
-            if (!stopping && due() == Due.NOTHING && writer.broken().isEmpty()) {
-                compact();
+            if (!stopping && writer.broken().isEmpty()) {
+                startHintCompaction();
             }
         }
     }
@@ -179,8 +179,18 @@ public final class Checkpointer implements Runnable {
         return complete;
     }
 
-    private synchronized void compact() {
-        compaction.runIfDue(quiet.isQuiet());
+    private void startHintCompaction() {
+        try {
+            compaction.startIfDue(quiet.isQuiet());
+        } catch (RuntimeException | Error unexpected) {
+            // For example, the system may refuse another thread. Checkpoints must go on.
+            LOG.log(System.Logger.Level.WARNING, "The compaction of the hints could not start", unexpected);
+        }
+    }
+
+    /** Call this after {@link #stop}, when the checkpoints' thread has ended. */
+    void awaitHintCompaction() {
+        compaction.await();
     }
 
     /** This thread must never end: nothing else shortens the log and empties the memtables. */
@@ -288,7 +298,7 @@ public final class Checkpointer implements Runnable {
     }
 
     /** Compacts the hints if they take {@code times} the space that they need. For tests, which can't wait for it. */
-    synchronized void compactHints(double times) throws IOException {
+    void compactHints(double times) throws IOException {
         compaction.compact(times);
     }
 }

@@ -3,7 +3,9 @@ package dev.gramme.storage;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.file.WriteBuffers;
+import dev.gramme.storage.log.LogPause;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.KnownFiles;
 import dev.gramme.storage.partition.PartitionCompaction;
@@ -16,12 +18,14 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that maintains the partition files, one at a time: it merges runs, converts old files, and gives space
+ * The thread that maintains the partition files: it merges runs, converts old files, and gives space
  * back by copying the live data to a new file. Checkpoints go on flushing meanwhile, also to the same file. An
  * <em>old</em> file has the B-tree of an earlier release.
+ *
+ * <p>A long task lets much smaller merges go first, in any file, so that runs do not pile up behind it.
  */
 final class Compactor {
     private static final System.Logger LOG = System.getLogger(Compactor.class.getName());
@@ -36,6 +40,12 @@ final class Compactor {
 
     /** On a full disk, even a few deletes must free their space. */
     private static final SpaceLimit WHEN_FULL = new SpaceLimit(1.005, 0);
+
+    /** A merge may interrupt a task that is so many times as large. */
+    private static final int LONGER_TIMES = 4;
+
+    /** The interrupted task then does a quarter as much as that merge, up to this size, before it yields again. */
+    private static final int MAX_TURN_BYTES = 64 << 20;
 
     private static final int SLEEP_MILLIS = 5_000;
     /** The pause between two searches for work, so that a checkpoint of many files causes only a few. */
@@ -90,9 +100,10 @@ final class Compactor {
                 BackgroundWork.COPIES, given.of(BackgroundWork.COPIES));
     }
 
-    /** Whether the commit log must pause for a moment, because merges have fallen behind. */
-    boolean holdsLogBack() {
-        return pace.throttle() > 0 && pace.holdsLogBack(System.nanoTime());
+    /** Why the commit log must pause for a moment, so that merges or a copy can catch up; null if it need not. */
+    @Nullable
+    LogPause logPause() {
+        return pace.throttle() > 0 && pace.holdsLogBack(System.nanoTime()) ? pace.reason() : null;
     }
 
     void start() {
@@ -133,9 +144,7 @@ final class Compactor {
         if (isManual) {
             return false;
         }
-        if (System.nanoTime() - retryNanos >= 0) {
-            postponed.clear();
-        }
+        retryIfDue();
         int failedBefore = postponed.cardinality();
         try {
             boolean isQuiet = quiet.isQuiet();
@@ -151,24 +160,35 @@ final class Compactor {
             return true;
         } catch (IOException | RuntimeException | Error failure) {
             if (failedBefore == 0) {
-                LOG.log(
-                        System.Logger.Level.WARNING,
-                        "A partition file could not be merged and will be retried: {0}",
-                        failure.toString());
-                retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
+                reportFailure(failure);
             }
             // If the failure has postponed a partition, go on with the others. Otherwise it would only repeat.
             return postponed.cardinality() > failedBefore;
         }
     }
 
+    private void retryIfDue() {
+        if (System.nanoTime() - retryNanos >= 0) {
+            postponed.clear();
+        }
+    }
+
+    private void reportFailure(Throwable failure) {
+        LOG.log(
+                System.Logger.Level.WARNING,
+                "A partition file could not be merged and will be retried: {0}",
+                failure.toString());
+        retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
+    }
+
     /**
-     * Excludes files that have just failed, whose partition was dropped, or that a file received from another node is
-     * about to replace.
+     * Excludes files that have just failed, whose partition was dropped, or that a salvage or a file received from
+     * another node is about to replace.
      */
     private boolean isEligible(int partition) {
         return !postponed.get(partition)
                 && !stores.states().hidesFile(partition)
+                && !stores.partitionFiles().quarantine().isSalvaging(partition)
                 && !stores.states().bulk().isInstalling(partition);
     }
 
@@ -200,46 +220,96 @@ final class Compactor {
         boolean isDone = false;
         try {
             adjustPace(task, budget, mergeRoom);
-            compaction.run(task, bytes -> goesOn(task, bytes, mergeRoom));
+            pace.setBudget(budgets.get(task.work()));
+            long bytes = compaction.bytes(task);
+            compaction.run(task, new Steps(task, mergeRoom, task, bytes, task.isCopy() ? 0 : bytes));
             isDone = true;
             pace.restAfterFile();
         } finally {
             postponed.set(task.partition(), !isDone);
             pace.setSpace(/* isUrgent= */ false, 0);
+            pace.setTask(0, null);
         }
         merges.incrementAndGet();
         return true;
     }
 
-    /** Pauses after a step. Gives up at shutdown, before the disk runs out, or if the partition was dropped. */
-    private boolean goesOn(PartitionCompaction.Task task, long bytes, long mergeRoom) {
-        DiskBudget budget = space.measure();
-        adjustPace(task, budget, mergeRoom);
-        pace.rest(bytes);
-        return !stopping && !budget.isExhausted() && !stores.states().hidesFile(task.partition());
+    /** Runs between the steps of a task, or of a merge that has interrupted it. */
+    private final class Steps implements StoreCopy.Pace {
+        private final PartitionCompaction.Task task;
+        private final long mergeRoom;
+        private final PartitionCompaction.Task current;
+        private final long bytes;
+        private final long reservedBytes;
+        private long turnBytes;
+
+        /**
+         * @param task the outermost one, which began with {@code mergeRoom}
+         * @param current the one that these steps belong to, of {@code bytes}
+         * @param reservedBytes the output of all unfinished merges. The disk's budget knows only that of a copy
+         */
+        Steps(
+                PartitionCompaction.Task task,
+                long mergeRoom,
+                PartitionCompaction.Task current,
+                long bytes,
+                long reservedBytes) {
+            this.task = task;
+            this.mergeRoom = mergeRoom;
+            this.current = current;
+            this.bytes = bytes;
+            this.reservedBytes = reservedBytes;
+        }
+
+        /** Pauses or yields. Gives up at shutdown, before the disk runs out, or if the partition was dropped. */
+        @Override
+        public boolean goesOn(long stepBytes) {
+            DiskBudget budget = space.measure();
+            adjustPace(task, budget, mergeRoom);
+            pace.setBudget(budgets.get(current.work()));
+            pace.rest(stepBytes);
+            if (stopping || budget.isExhausted() || stores.states().hidesFile(current.partition())) {
+                return false;
+            }
+            turnBytes -= stepBytes;
+            if (turnBytes <= 0) {
+                retryIfDue();
+                long maxBytes = Math.min(bytes / LONGER_TIMES, budget.mergeRoom(space.isFull()) - reservedBytes);
+                if (compaction.nextTier(maxBytes, Compactor.this::isEligible)
+                        instanceof PartitionCompaction.TierMerge merge) {
+                    yieldTo(merge.partition(), merge.tier().bytes());
+                }
+            }
+            return true;
+        }
+
+        /** A failure must not reach the interrupted task, which would take it for damage in its own file. */
+        private void yieldTo(int other, long mergeBytes) {
+            turnBytes = Math.min(mergeBytes / LONGER_TIMES, MAX_TURN_BYTES);
+            try {
+                PartitionCompaction.Task merge = new PartitionCompaction.Task(other, /* isCopy= */ false);
+                compaction.mergeTier(other, new Steps(task, mergeRoom, merge, mergeBytes, reservedBytes + mergeBytes));
+                merges.incrementAndGet();
+                pace.restAfterFile();
+            } catch (CancellationException stoppingOrFull) {
+                postponed.set(other);
+            } catch (IOException | RuntimeException failure) {
+                if (postponed.isEmpty()) {
+                    reportFailure(failure);
+                }
+                postponed.set(other);
+            }
+        }
     }
 
     private void adjustPace(PartitionCompaction.Task task, DiskBudget budget, long mergeRoom) {
-        pace.setBudget(budgets.get(task.work()));
-        measureBacklog(mergeRoom);
+        pace.setWaitingRuns(compaction.waitingRuns(mergeRoom, this::isEligible));
+        pace.setTask(known.shape(task.partition()).dueDepth(), compaction.runningCopy());
         boolean isShort = compaction.freeableBytes() / (space.tightness() > 0 ? 1 : 2) > budget.headroom();
         // A full node takes only deletes, which need not be slowed down.
         pace.setSpace(
                 isShort || compaction.isBehind(WHEN_BUSY),
                 isShort && task.isCopy() && !space.isFull() ? space.tightness() : 0);
-    }
-
-    /**
-     * Tells the pace how far merges are behind: the most overlapping runs that wait in one file, among the merges that
-     * fit into {@code room} bytes of disk space.
-     */
-    private void measureBacklog(long room) {
-        pace.setWaitingRuns(IntStream.range(0, stores.context().partitions())
-                .filter(this::isEligible)
-                .mapToObj(known::shape)
-                .mapToInt(shape -> shape.dueBytes() <= room ? shape.dueDepth() : 0)
-                .max()
-                .orElse(0));
     }
 
     private void reportConversion(int oldFiles) {

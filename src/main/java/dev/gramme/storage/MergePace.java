@@ -1,6 +1,8 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.storage.log.LogPause;
+import dev.gramme.storage.partition.RunningCopy;
 import dev.gramme.storage.run.MergePolicy;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The backlog is measured as the number of overlapping runs that wait for a merge, in the worst file. The runs
  * written while a partition arrives from another node cover different tokens and don't overlap, so they do not slow
- * clients down.
+ * clients down. Nor do the runs that are being merged, however long that takes.
  */
 final class MergePace {
     private static final int HURRY_RUNS = MergePolicy.TIER_RUNS * 3 / 2;
@@ -25,6 +27,8 @@ final class MergePace {
 
     private final FilePause pause;
     private volatile int waitingRuns;
+    private volatile boolean isTaskUrgent;
+    private volatile double copyThrottle;
     private volatile boolean isSpaceUrgent;
     private volatile double tightness;
 
@@ -47,6 +51,17 @@ final class MergePace {
         tightness = tightnessNow;
     }
 
+    /**
+     * Describes the task in progress.
+     *
+     * @param dueRuns the overlapping runs that are due for a merge in its file, including its own
+     * @param copy null if the task is none
+     */
+    void setTask(int dueRuns, @Nullable RunningCopy copy) {
+        isTaskUrgent = dueRuns >= HURRY_RUNS || (copy != null && copy.isCatchingUp());
+        copyThrottle = copy == null ? 0 : copy.throttle();
+    }
+
     /** @param runs 0 while nothing is merged, because slower writes would not help then */
     void setWaitingRuns(int runs) {
         waitingRuns = runs;
@@ -54,7 +69,19 @@ final class MergePace {
 
     /** The share of the time for which the log pauses. */
     double throttle() {
-        return Math.clamp(Math.max((waitingRuns - THROTTLE_RUNS) * THROTTLE_PER_RUN, tightness), 0, MAX_THROTTLE);
+        return Math.clamp(Math.max(mergeThrottle(), Math.max(copyThrottle, tightness)), 0, MAX_THROTTLE);
+    }
+
+    private double mergeThrottle() {
+        return (waitingRuns - THROTTLE_RUNS) * THROTTLE_PER_RUN;
+    }
+
+    /** The cause that decides the {@link #throttle}. */
+    LogPause reason() {
+        if (mergeThrottle() >= Math.max(copyThrottle, tightness)) {
+            return LogPause.MERGES;
+        }
+        return copyThrottle > tightness ? LogPause.COPY : LogPause.SPACE;
     }
 
     boolean holdsLogBack(long nowNanos) {
@@ -75,6 +102,6 @@ final class MergePace {
     }
 
     private boolean mayRest() {
-        return waitingRuns < HURRY_RUNS && !isSpaceUrgent;
+        return waitingRuns < HURRY_RUNS && !isTaskUrgent && !isSpaceUrgent;
     }
 }

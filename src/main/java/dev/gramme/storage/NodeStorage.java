@@ -17,6 +17,7 @@ import dev.gramme.storage.directory.SavedRing;
 import dev.gramme.storage.file.BackgroundReads;
 import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.FsyncTimes;
+import dev.gramme.storage.log.LogPause;
 import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.scrub.Scrub;
 import java.io.IOException;
@@ -175,6 +176,11 @@ public final class NodeStorage implements AutoCloseable {
         return engine.log.stalledNanos();
     }
 
+    /** How long the commit log has held writes back for this reason since the start. Never blocks. */
+    public long logPausedNanos(LogPause reason) {
+        return engine.log.pausedNanos(reason);
+    }
+
     public FsyncTimes fsyncTimes() {
         return engine.fsyncTimes();
     }
@@ -214,7 +220,7 @@ public final class NodeStorage implements AutoCloseable {
 
     /** Lets checkpoints and merges give way to clients, from now on. */
     public void setBackgroundBudgets(BackgroundBudgets budgets) {
-        engine.checkpointer.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
+        engine.checkpointer.pacedBy(budgets);
         engine.compactor.pacedBy(budgets);
         this.budgets = budgets;
     }

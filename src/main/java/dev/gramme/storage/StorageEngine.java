@@ -6,6 +6,7 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.file.UnavailableFiles;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.FsyncTimes;
+import dev.gramme.storage.log.LogPause;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.scrub.Scrub;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a node's storage. This class wires them together, replays the log when it opens the directory, and shuts
@@ -75,7 +77,7 @@ final class StorageEngine {
                 unavailableFiles,
                 recovered);
 
-        this.log = new CommitLog(writer, settings, this::mustPauseLog, onStatusChange);
+        this.log = new CommitLog(writer, settings, this::logPause, onStatusChange);
         this.space = new SpaceMonitor(stores, writer, log, onStatusChange);
         this.compactor = new Compactor(stores, writer, space);
         stores.partitionFiles().writer().onFailedWrite(what -> {
@@ -140,6 +142,7 @@ final class StorageEngine {
         checkpointThread.start();
         scrubThread.start();
         compactor.start();
+        stores.partitionFiles().quarantine().start();
     }
 
     /**
@@ -157,14 +160,14 @@ final class StorageEngine {
     }
 
     /**
-     * Whether the log must stop writing for a moment, which slows clients down: the memtables are too large, or merges
-     * have fallen behind. It never pauses while a dropped partition or a checkpoint waits for its answer, because until
-     * then the memtables can't be emptied.
+     * Why the log must stop writing for a moment, which slows clients down; null if it need not. It never pauses while
+     * a dropped partition or a checkpoint waits for its answer, because until then the memtables can't be emptied.
      */
-    private boolean mustPauseLog() {
+    private @Nullable LogPause logPause() {
         // On a full disk, the memtables may have to wait for the deletes in the queue.
-        return ((settings.mustPauseLog(bytesForCheckpoints()) && !space.isFull()) || compactor.holdsLogBack())
-                && !stores.states().flusher().awaitsLog();
+        boolean isBacklogged = settings.mustPauseLog(bytesForCheckpoints()) && !space.isFull();
+        LogPause pause = isBacklogged ? LogPause.MEMTABLES : compactor.logPause();
+        return pause == null || stores.states().flusher().awaitsLog() ? null : pause;
     }
 
     /** Under overload, when the paused log's queue or the memtables are full, not even deletes are admitted. */
@@ -255,8 +258,10 @@ final class StorageEngine {
         space.stop();
         checkpointer.stop();
         compactor.stop();
+        stores.partitionFiles().quarantine().stop();
         ThreadShutdown.await(scrubThread);
         ThreadShutdown.await(checkpointThread);
+        checkpointer.awaitHintCompaction();
         // Before the last checkpoint: the log must not end with mutations that are older than what a store has.
         log.close();
     }

@@ -126,7 +126,7 @@ public record StorageSettings(
     }
 
     /**
-     * Whether a checkpoint may not pause, nor wait for a compaction.
+     * Whether a checkpoint may not pause.
      *
      * @param waitingBytes of states that wait in memory, or of the log
      */

@@ -23,6 +23,7 @@ import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.PowerFailureDisk;
 import dev.gramme.storage.partition.PartitionFiles;
+import dev.gramme.storage.run.MergePolicy;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -174,6 +176,30 @@ class CompactionTest {
         }
     }
 
+    @Test
+    void a_long_copy_lets_the_small_merge_of_another_file_go_first() throws IOException {
+        try (NodeStorage storage = NodeStorage.open(Fixture.segments(settings(directory), 16 << 20, 8 << 20))) {
+            Fixture.mergeManually(storage);
+            replaceFirst(storage, 8, Fixture.noise(1, 400_000));
+            replaceFirst(storage, 8, Fixture.noise(2, 400_000));
+            for (int run = 0; run < MergePolicy.TIER_RUNS; run++) {
+                persistNow(storage, set(2 + run * Fixture.PARTITIONS, state(1, "small")));
+                assertTrue(storage.checkpoint());
+            }
+            PartitionFiles files = Fixture.partitionFiles(storage);
+            AtomicBoolean isMergedDuringCopy = new AtomicBoolean();
+            files.onChange(() -> isMergedDuringCopy.compareAndSet(
+                    false,
+                    Files.exists(directory.resolve("partitions/0001.mv.new"))
+                            && files.known().shape(2).runs() == 1));
+
+            Fixture.compact(storage);
+
+            assertTrue(isMergedDuringCopy.get());
+            assertEquals(state(1, "small"), read(storage, 2));
+        }
+    }
+
     /** Gives the first {@code count} keys of partition 1 a new value. */
     private static void replaceFirst(NodeStorage storage, int count, String value) {
         for (int i = 0; i < count; i++) {
@@ -244,6 +270,7 @@ class CompactionTest {
     void a_file_that_can_not_be_compacted_keeps_no_other_from_it() throws IOException {
         FaultyDisk disk = new FaultyDisk();
         try (NodeStorage storage = NodeStorage.open(settings(directory), disk)) {
+            Fixture.mergeManually(storage);
             overwriteTwo(storage);
             disk.opening = name -> name.contains("0001.mv.new") ? new IOException("Input/output error") : null;
             assertThrows(RuntimeException.class, () -> Fixture.compact(storage));

@@ -17,6 +17,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.hint.HintFile;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.partition.SpaceLimit;
 import dev.gramme.storage.run.RunFile;
@@ -233,6 +234,11 @@ public final class Fixture {
     /** The partition files of a running node. */
     public static PartitionFiles partitionFiles(NodeStorage storage) {
         return storage.engine.stores.partitionFiles();
+    }
+
+    /** The hint file of a running node. */
+    public static HintFile hintFile(NodeStorage storage) {
+        return storage.engine.stores.hintFile();
     }
 
     /** Reads the newest version of a partition's file to which nothing writes; null if it has none. */

@@ -1,16 +1,21 @@
 package dev.gramme.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.partition.PartitionCompaction;
 import dev.gramme.storage.run.MergePolicy;
 import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -145,6 +150,63 @@ class InterruptedMergeTest {
             node.check();
             node.failPower();
             node.check();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void runs_that_are_flushed_during_a_long_merge_are_merged_meanwhile(boolean isCopy) throws IOException {
+        try (ModelledStorage node = filled()) {
+            PartitionCompaction compaction =
+                    Fixture.partitionFiles(node.storage).compaction();
+            AtomicInteger steps = new AtomicInteger();
+            node.merge(isCopy, () -> {
+                assertThat(compaction.waitingRuns(Long.MAX_VALUE, any -> true)).isZero();
+                if (steps.incrementAndGet() > 3) {
+                    return;
+                }
+                for (int run = 0; run < MergePolicy.TIER_RUNS; run++) {
+                    write(node, 12);
+                    node.flush();
+                }
+                while (compaction.nextTier(Long.MAX_VALUE, any -> true) != null) {
+                    assertDoesNotThrow(() -> compaction.mergeTier(0, bytes -> true));
+                }
+            });
+            assertThat(steps).hasValueGreaterThan(1);
+            assertThat(node.storage.fileStatus().runs()).isLessThan(2 * MergePolicy.TIER_RUNS);
+            node.check();
+            assertThat(node.scrub()).isZero();
+            node.failPower();
+            node.check();
+        }
+    }
+
+    /** The writer overwrites large values as fast as the copy advances, unless it is held back. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 10})
+    void flushes_wait_only_for_the_last_megabytes_of_a_copy(int megabytes) throws IOException {
+        try (ModelledStorage node = new ModelledStorage(directory, 1, 1 << 20)) {
+            AtomicInteger next = new AtomicInteger();
+            IntConsumer writer = count -> {
+                for (int i = 0; i < count; i++) {
+                    node.put(ModelledStorage.key(next.getAndIncrement() % (4 * megabytes)), node.noise(256 << 10));
+                }
+                node.flush();
+            };
+            writer.accept(4 * megabytes);
+            PartitionCompaction compaction =
+                    Fixture.partitionFiles(node.storage).compaction();
+            AtomicLong beforeLastRound = new AtomicLong();
+            node.merge(true, () -> {
+                writer.accept((int) (4 * (1 - compaction.runningCopy().throttle())));
+                beforeLastRound.set(node.fileBytesWritten());
+            });
+
+            assertThat(node.fileBytesWritten() - beforeLastRound.get()).isLessThan(5 << 20);
+            node.check();
+            node.merge(true, () -> {});
+            assertThat(Files.size(node.file())).as("without replaced values").isLessThan((megabytes << 20) * 11L / 10);
         }
     }
 

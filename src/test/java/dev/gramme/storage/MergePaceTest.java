@@ -2,8 +2,10 @@ package dev.gramme.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.storage.log.LogPause;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -16,5 +18,15 @@ class MergePaceTest {
 
         assertThat(LongStream.range(0, 100).map(TimeUnit.MILLISECONDS::toNanos).filter(pace::holdsLogBack))
                 .hasSize(percent);
+    }
+
+    @Test
+    void the_strongest_cause_is_the_reason_for_a_pause() {
+        MergePace pace = new MergePace(1);
+        pace.setWaitingRuns(28);
+        assertThat(pace.reason()).isEqualTo(LogPause.MERGES);
+
+        pace.setSpace(true, 0.5);
+        assertThat(pace.reason()).isEqualTo(LogPause.SPACE);
     }
 }

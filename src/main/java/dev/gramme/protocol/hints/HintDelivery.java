@@ -52,7 +52,10 @@ public final class HintDelivery {
      */
     static final int MAX_BATCH_BYTES = 256 << 10;
 
-    /** Each batch for another data centre takes a long round trip, so it may have this many times as many hints. */
+    /**
+     * Each batch for another data centre takes a long round trip, so it may have this many times as many hints. So may
+     * a batch while {@link HintExpiry} hurries.
+     */
     private static final int FAR_BATCHES = 16;
 
     /** Port: the node that holds the hints. */
@@ -152,7 +155,7 @@ public final class HintDelivery {
                     && owner.requests.isIdle()
                     && !owner.load.isWaiting()
                     && owner.backoff.isDue(event.nanos())
-                    && context.budget().isOpen(event.nanos())) {
+                    && (expiry.isHurried(event) || context.budget().isOpen(event.nanos()))) {
                 deliver(id, owner, event);
             }
         }
@@ -192,8 +195,8 @@ public final class HintDelivery {
 
     /** Sends as many of the hints as the budget allows, and adapts the size of the next batch to that. */
     private void sendBatch(NodeId id, DeliveryState owner, List<Hints.Hint> selected, EventContext event) {
-
-        long maxBytes = context.budget().sliceBytes(MAX_BATCH_BYTES);
+        boolean isHurried = expiry.isHurried(event);
+        long maxBytes = isHurried ? MAX_BATCH_BYTES : context.budget().sliceBytes(MAX_BATCH_BYTES);
         int taken = 0;
         boolean skipped = false;
         long bytes = 0;
@@ -221,11 +224,12 @@ public final class HintDelivery {
             }
         }
         if (taken > 0) {
-            context.budget().used(bytes, event.nanos());
+            // Hurried batches would use up the rate of all other background work.
+            context.budget().used(isHurried ? 0 : bytes, event.nanos());
             deliveries.took(id);
             deliveredLast = true;
         }
-        int most = event.cluster().sites().isNear(id) ? batchSize : FAR_BATCHES * batchSize;
+        int most = event.cluster().sites().isNear(id) && !isHurried ? batchSize : FAR_BATCHES * batchSize;
         // Shrink to what fitted, or double if everything did.
         owner.limit = taken < selected.size() ? taken : Math.min(most, 2 * owner.limit);
         if (owner.requests.isIdle() && owner.failed) {

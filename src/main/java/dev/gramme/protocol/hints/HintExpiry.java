@@ -22,11 +22,24 @@ import java.util.TreeMap;
  * <p>No hint expires while its owner is up or the ring changes. The hint is then about to be delivered, or the node
  * that takes the owner's place needs it.
  *
- * <p>Not thread-safe. Background work is throttled, so hints expire in turns of one slice each.
+ * <p>Background work is throttled, so hints expire in turns of one slice each. Busy clients add hints faster than that.
+ * An eighth above the size limit, expiry and the delivery of the new hints therefore <em>hurry</em>: they ignore the
+ * throttle, and take larger turns. Not thread-safe.
  */
 final class HintExpiry {
     /** The most hints that expire in one turn. The turn ends earlier after a slice of background work. */
     static final int HINTS_PER_TURN = 16;
+
+    private static final int HINTS_PER_HURRIED_TURN = 128;
+
+    /** The share of the size limit by which hints must exceed it for a hurry. */
+    private static final int HURRY_SHARE = 8;
+
+    /** How long a hurry outlasts its cause. */
+    private static final int HURRY_MILLIS = 250;
+
+    /** Hurried expiry waits for an owner with more hints than this, because each expired hint becomes several. */
+    private static final int MAX_UNDELIVERED_BYTES = 2 << 20;
 
     /**
      * The pause between two turns once hints are too old. In the meantime, many writes of a key become one hint, which
@@ -55,6 +68,7 @@ final class HintExpiry {
     private final HintReassignment reassignment;
     private final HintLimits limits;
     private final SortedMap<NodeId, Absence> absences = new TreeMap<>();
+    private long hurriedUntilNanos = Long.MIN_VALUE;
 
     HintExpiry(HintContext context, HintReassignment reassignment, HintLimits limits) {
         this.context = context;
@@ -65,6 +79,11 @@ final class HintExpiry {
     /** Ends the absence of owners that are back. Call this in each tick, before {@link #check}. */
     void tick(EventContext event) {
         absences.keySet().removeIf(owner -> event.cluster().view().isWritable(owner));
+    }
+
+    /** Whether hints grow beyond their limit, so that their delivery must not wait for the throttle. */
+    boolean isHurried(EventContext event) {
+        return event.nanos() < hurriedUntilNanos;
     }
 
     /** Ends hints for {@code owner} if they exceed a limit. Returns whether that took a turn of background work. */
@@ -78,7 +97,8 @@ final class HintExpiry {
         }
         long absentMillis = (event.nanos() - absence.sinceNanos) / EventContext.NANOS_PER_MILLI;
         boolean isOld = absentMillis >= limits.ageMillis();
-        boolean isLimitReached = isOld || context.hints().bytes(owner) > limits.bytesPerOwner();
+        long excessBytes = context.hints().bytes(owner) - limits.bytesPerOwner();
+        boolean isLimitReached = isOld || excessBytes > 0;
         if (isLimitReached && !absence.limitReached) {
             event.out().count(MetricEvent.HINT_BOUND_MET);
         }
@@ -88,11 +108,14 @@ final class HintExpiry {
         boolean isOutside = !event.cluster().view().serves(context.self());
         boolean mayExpire = event.cluster().view().topology().target() == null
                 && (isOutside || event.cluster().view().isWritable(context.self()));
+        if (mayExpire && excessBytes > limits.bytesPerOwner() / HURRY_SHARE) {
+            hurriedUntilNanos = event.nanosIn(HURRY_MILLIS);
+        }
         // Hints expire only while the ring is stable and this node, if it is a member, can take writes. Then they
         // expire at a limit, or earlier at a node outside the ring.
         if (!mayExpire || !(isLimitReached || isOutside && absentMillis >= OUTSIDE_MILLIS)) {
             absence.nextNanos = event.nanosIn(HintDelivery.IDLE_MILLIS);
-        } else if (context.budget().isOpen(event.nanos())) {
+        } else if (isHurried(event) || context.budget().isOpen(event.nanos())) {
             if (!expire(owner, event)) {
                 absence.nextNanos = event.nanosIn(isOld ? PAUSE_MILLIS : HintDelivery.IDLE_MILLIS);
             }
@@ -108,18 +131,22 @@ final class HintExpiry {
     private boolean expire(NodeId owner, EventContext event) {
         Topology topology = event.cluster().view().topology();
         int partitions = topology.settled().partitions();
-        int maxBytes = context.budget().sliceBytes(HintDelivery.MAX_BATCH_BYTES);
+        boolean isHurried = isHurried(event);
+        int maxBytes =
+                isHurried ? HintDelivery.MAX_BATCH_BYTES : context.budget().sliceBytes(HintDelivery.MAX_BATCH_BYTES);
+        int maxHints = isHurried ? HINTS_PER_HURRIED_TURN : HINTS_PER_TURN;
+        List<NodeId> behind = isHurried ? withManyHints() : List.of();
         int expired = 0;
         long readBytes = 0;
         long sentBytes = 0;
         LoopPartitions loopPartitions = context.loopPartitions();
         for (int p = loopPartitions.first();
-                p < partitions && expired < HINTS_PER_TURN && readBytes < maxBytes;
+                p < partitions && expired < maxHints && readBytes < maxBytes;
                 p = loopPartitions.after(p)) {
             List<NodeId> others = others(topology, p, owner);
-            if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, event))) {
+            if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, event) && !behind.contains(other))) {
                 long room = maxBytes - readBytes;
-                for (Hints.Hint hint : context.hints().next(owner, p, HINTS_PER_TURN - expired, room)) {
+                for (Hints.Hint hint : context.hints().next(owner, p, maxHints - expired, room)) {
                     if (!expire(hint, others, event)) {
                         break;
                     }
@@ -129,8 +156,16 @@ final class HintExpiry {
                 }
             }
         }
-        context.budget().used(sentBytes, event.nanos());
-        return expired == HINTS_PER_TURN || readBytes >= maxBytes;
+        if (!isHurried) {
+            context.budget().used(sentBytes, event.nanos());
+        }
+        return expired == maxHints || readBytes >= maxBytes;
+    }
+
+    private List<NodeId> withManyHints() {
+        return context.hints().counts().keySet().stream()
+                .filter(node -> !node.equals(context.self()) && context.hints().bytes(node) > MAX_UNDELIVERED_BYTES)
+                .toList();
     }
 
     private boolean isUp(NodeId node, EventContext event) {

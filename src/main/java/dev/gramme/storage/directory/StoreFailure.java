@@ -23,6 +23,9 @@ public enum StoreFailure {
     /** The file may be intact: the system refused to open it, memory ran out, or another thread closed it. */
     UNAVAILABLE;
 
+    /** The reason for which a damaged file is {@link #UNAVAILABLE} until it is replaced. */
+    public static final String SALVAGING = "it is damaged, and its intact records are being salvaged";
+
     public static StoreFailure of(Throwable failure) {
         boolean writing = false;
         boolean disk = false;
@@ -68,6 +71,9 @@ public enum StoreFailure {
             String message = message(cause);
             if (message.contains("too many open files")) {
                 return "Raise the limit of open files (ulimit -n, or LimitNOFILE= of the service)";
+            }
+            if (message.contains(SALVAGING)) {
+                return "Wait for the salvage to end";
             }
             if (Disk.isFull(cause)) {
                 return "Free some space, or enlarge the disk";

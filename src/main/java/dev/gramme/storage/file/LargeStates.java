@@ -34,6 +34,13 @@ final class LargeStates {
         return id;
     }
 
+    /** Inserting a key rewrites the page of the preceding one, so this inserts the next id early, without a state. */
+    void seal() {
+        if (nextId > 1) {
+            states.put(new ByteWriter(8).int64(nextId).toBytes().array(), new byte[0]);
+        }
+    }
+
     byte[] get(byte[] id) {
         byte[] state = states.get(id);
         if (state == null) {

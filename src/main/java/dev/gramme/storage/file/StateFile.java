@@ -2,11 +2,8 @@ package dev.gramme.storage.file;
 
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
-import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Set;
@@ -41,6 +38,7 @@ public final class StateFile {
     private final MVStore store;
     private final WriteBuffers buffers;
     private final StateMap records;
+    private final LargeStates largeStates;
 
     /** The version of the file that this one has replaced; 0 if there was none. */
     private volatile int copiedVersion;
@@ -49,7 +47,7 @@ public final class StateFile {
         this.file = file;
         this.store = store;
         this.buffers = buffers;
-        LargeStates largeStates = new LargeStates(map("big"));
+        this.largeStates = new LargeStates(map("big"));
         this.records = new StateMap(file, map(map), largeStates);
 
         this.copiedVersion = store.getStoreVersion();
@@ -265,6 +263,11 @@ public final class StateFile {
         records.put(key, entry);
     }
 
+    /** Keeps the next large state from making MVStore write the last one again. Call it before a commit. */
+    public void sealLargeStates() {
+        largeStates.seal();
+    }
+
     /**
      * Writes all changes since the last commit, and fsyncs them.
      *
@@ -349,33 +352,6 @@ public final class StateFile {
 
     public long bytes() {
         return store.getFileStore().size();
-    }
-
-    /** Puts a finished copy in the place of its original. */
-    @FunctionalInterface
-    public interface Replacement {
-        /** Returns false, and changes nothing, if the original was closed or is no longer at {@code original}. */
-        boolean replace(FileVersion original, Path copy, FileVersion copied) throws IOException;
-    }
-
-    /**
-     * Replaces the file with an fsynced copy that leaves out the obsolete pages.
-     *
-     * @return whether it was replaced
-     * @throws IOException or a RuntimeException if that fails. Then the old file stays
-     */
-    public boolean compact(Disk disk, StoreCopy.Pace pace, Replacement replacement) throws IOException {
-        FileVersion original = fileVersion();
-        Path copy = StoreCopy.of(file);
-        try {
-            // MVStore would append to what an earlier attempt has left.
-            Files.deleteIfExists(copy);
-            FileVersion copied =
-                    reading(() -> StoreCopy.write(store, fileVersion(), disk.storeName(copy), buffers, pace));
-            return copied != null && replacement.replace(original, copy, copied);
-        } finally {
-            Files.deleteIfExists(copy);
-        }
     }
 
     public Path file() {

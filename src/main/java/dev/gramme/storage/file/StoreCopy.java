@@ -1,25 +1,23 @@
 package dev.gramme.storage.file;
 
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.TreeSet;
-import org.h2.mvstore.Cursor;
-import org.h2.mvstore.MVMap;
-import org.h2.mvstore.MVStore;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts an H2 MVStore by writing its contents to a new file, in the order of its keys. MVStore never changes a page
- * in place, so a file accumulates obsolete pages, which the copy leaves out.
+ * The conventions for the copies by which data files are compacted. MVStore never changes a page in place, so a file
+ * accumulates obsolete pages, which a copy leaves out.
  */
 public final class StoreCopy {
     /** The suffix of a copy's file name. A start deletes those that a crash has left. */
     public static final String SUFFIX = ".new";
 
-    private static final int PART_BYTES = 1 << 20;
+    /** The versions of an unfinished copy are negative, so that none can be mistaken for a version of the original. */
+    public static final StateFile.FileVersion UNFINISHED = new StateFile.FileVersion(Integer.MIN_VALUE, 0, 0);
+
     /** Freeing less is not worth an fsync. */
     private static final int LEAST_FREED_BYTES = 64 << 10;
-
-    private static final byte[] NOTHING = {};
 
     private StoreCopy() {}
 
@@ -46,62 +44,10 @@ public final class StoreCopy {
     }
 
     /**
-     * Writes the copy, and fsyncs it.
-     *
-     * @param fileVersion the original's last version. The copy's version numbers continue from it, because a file with
-     *     a lower number than expected counts as truncated
-     * @param name by which H2 opens the copy
-     * @return the copy's extent; null if {@code pace} ended it
+     * Keeps the file system from freeing the blocks of a replaced file until the result is closed. Freeing them takes
+     * longer for a larger file, so it must not happen under a lock.
      */
-    static StateFile.@Nullable FileVersion write(
-            MVStore original, StateFile.FileVersion fileVersion, String name, WriteBuffers buffers, Pace pace) {
-        MVStore copy = WritableStoreFile.open(name, 0, 0, StateFile.PAGE_BYTES, buffers);
-        boolean isWhole = false;
-        try {
-            copy.setVersionsToKeep(0);
-            // MVStore leaves the meaning of this number to its user.
-            copy.setStoreVersion(Math.toIntExact(fileVersion.version()));
-            for (String map : new TreeSet<>(original.getMapNames())) {
-                if (!copyMap(StateFile.map(original, map), StateFile.map(copy, map), buffers, pace)) {
-                    return null;
-                }
-            }
-            buffers.lend(copy, copy::commit);
-            copy.sync();
-            StateFile.FileVersion copied = new StateFile.FileVersion(
-                    fileVersion.version() + copy.getCurrentVersion(),
-                    fileVersion.records(),
-                    StoreFile.lastBlock(copy.getFileStore()));
-            copy.close(0);
-            isWhole = true;
-            return copied;
-        } finally {
-            if (!isWhole) {
-                copy.closeImmediately();
-            }
-        }
-    }
-
-    private static boolean copyMap(
-            MVMap<byte[], byte[]> from, MVMap<byte[], byte[]> to, WriteBuffers buffers, Pace pace) {
-        long bytes = 0;
-        for (Cursor<byte[], byte[]> entries = from.cursor(null); entries.hasNext(); ) {
-            byte[] key = entries.next();
-            if (bytes >= PART_BYTES) {
-                // Insert the next key with an empty value before the commit. Inserting it afterwards would make MVStore
-                // write the preceding value again, which may be large.
-                to.put(key, NOTHING);
-                buffers.lend(to.getStore(), to.getStore()::commit);
-                // Fsynced part by part, so that the log's fsyncs never wait for much.
-                to.getStore().sync();
-                if (!pace.goesOn(bytes)) {
-                    return false;
-                }
-                bytes = 0;
-            }
-            to.put(key, entries.getValue());
-            bytes += key.length + entries.getValue().length;
-        }
-        return pace.goesOn(bytes);
+    public static Closeable holdBlocks(Path file) throws IOException {
+        return FileChannel.open(file);
     }
 }

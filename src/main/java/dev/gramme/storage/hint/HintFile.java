@@ -13,6 +13,7 @@ import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.file.StateKeys.HintId;
 import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.memory.PackedMap;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,6 +49,9 @@ public final class HintFile {
     private volatile @Nullable StateFile open;
     /** The valid version of the file; null if there is none, because the log has everything that is in the file. */
     private volatile StateFile.@Nullable FileVersion validVersion;
+
+    /** The compaction in progress. */
+    private @Nullable HintCopy copy;
 
     private volatile long liveBytes;
     private volatile long records;
@@ -282,12 +286,21 @@ public final class HintFile {
         StateFile file = openNow();
         boolean stored = false;
         try {
-            changes.forEach(change -> file.put(change.key(), new MemtableEntry(change.value())));
+            for (PackedMap.Entry change : changes) {
+                MemtableEntry hint = new MemtableEntry(change.value());
+                file.put(change.key(), hint);
+                if (copy != null) {
+                    copy.changed(change.key(), hint);
+                }
+            }
             // Keeps the commit from overwriting the version that the mark names. The hint file's number there follows
             // those of the partitions.
             context.marked().beforeCommit(context.partitions(), file);
             validVersion = file.commit();
             measure(file);
+            if (copy != null) {
+                copy.committed();
+            }
             context.unavailableFiles().used(path);
             stored = true;
         } finally {
@@ -320,29 +333,56 @@ public final class HintFile {
     }
 
     /**
-     * Replaces the file by a copy without its obsolete pages. Returns false if the file is not open, was changed
-     * meanwhile, or {@code pace} gave up.
+     * Replaces the file by a copy without its obsolete pages. Checkpoints wait for one part of it at most. Returns
+     * false if the file is closed, before or meanwhile, or if {@code pace} gave up. One thread at a time may call this.
      */
+    @SuppressWarnings("try") // The blocks only need to be held.
     public boolean compact(StoreCopy.Pace pace) throws IOException {
         StateFile file = open;
-        return file != null
-                && file.compact(
-                        context.disk(), pace, (fileVersion, copy, copied) -> replace(file, fileVersion, copy, copied));
-    }
-
-    /** Puts the copy in the file's place. Returns false if the file was closed or written since the copy began. */
-    private synchronized boolean replace(
-            StateFile file, StateFile.FileVersion fileVersion, Path copy, StateFile.FileVersion copied)
-            throws IOException {
-        if (open != file || !file.fileVersion().equals(fileVersion)) {
+        if (file == null) {
             return false;
         }
+        try (Closeable blocks = StoreCopy.holdBlocks(path);
+                HintCopy begun = new HintCopy(file, context)) {
+            setCopy(begun);
+            try {
+                return copyAndReplace(file, begun, pace);
+            } finally {
+                setCopy(null);
+            }
+        }
+    }
+
+    private synchronized void setCopy(@Nullable HintCopy running) {
+        copy = running;
+    }
+
+    private boolean copyAndReplace(StateFile file, HintCopy running, StoreCopy.Pace pace) throws IOException {
+        long bytes;
+        do {
+            synchronized (this) {
+                // A failed write closes the file, and may have left its changes in the copy.
+                if (open != file) {
+                    return false;
+                }
+                bytes = running.copyPart();
+                if (running.isComplete()) {
+                    replace(file, running);
+                    return true;
+                }
+            }
+        } while (pace.goesOn(bytes));
+        return false;
+    }
+
+    private void replace(StateFile file, HintCopy complete) throws IOException {
+        StateFile.FileVersion copied = complete.finish();
+        copy = null;
         close(file);
-        context.disk().replace(copy, path);
+        context.disk().replace(complete.path(), path);
         // Before the mark names a version of the copy.
         context.disk().fsyncDirectory(context.directory().root());
         validVersion = copied;
-        return true;
     }
 
     /** Closes the file, discarding uncommitted changes. */

@@ -43,7 +43,8 @@ public final class HintStore implements Hints {
 
     private final HintFile file;
     private final int partitions;
-    private final AtomicLong recentEntries = new AtomicLong();
+    /** The entries of {@link #recent} that are no removals. */
+    private final AtomicLong recentHints = new AtomicLong();
     /** Changes that the file does not hold yet: the bytes of a {@link MemtableEntry}, by the key in the file. */
     private final PackedMap recent;
 
@@ -80,7 +81,7 @@ public final class HintStore implements Hints {
     @Override
     public long bytes(NodeId owner) {
         long total = total(owner);
-        double entries = Math.max(Math.max(1, total), file.records() + recentEntries.get());
+        double entries = Math.max(Math.max(1, total), file.records() + recentHints.get());
         return (long) (total / entries * (file.liveBytes() + recent.bytes()));
     }
 
@@ -135,9 +136,12 @@ public final class HintStore implements Hints {
 
     /** @param state null to record a removal, which hides the hint in the file */
     private void put(HintId id, @Nullable VersionSet state) {
-        if (recent.put(StateKeys.of(id), MemtableEntry.of(state).bytes())) {
-            recentEntries.incrementAndGet();
-        }
+        byte[] record = StateKeys.of(id);
+        byte[] before = recent.get(record, MemtableEntry.HEADER_BYTES);
+        // A flush may remove the earlier entry in between, and then counts that itself.
+        boolean isNew = recent.put(record, MemtableEntry.of(state).bytes());
+        boolean replacesHint = !isNew && before != null && !new MemtableEntry(before).isRemoval();
+        recentHints.addAndGet((state == null ? 0 : 1) - (replacesHint ? 1 : 0));
     }
 
     private enum Presence {
@@ -346,9 +350,9 @@ public final class HintStore implements Hints {
         // Only entries up to this sequence number leave memory afterwards. Later ones may have missed the write.
         long sequenceNumber = recent.sequenceNumber();
         file.write(recent.entries(PackedMap.WHOLE));
-        for (PackedMap.Entry entry : recent.entries(/* maxBytes= */ 0)) {
-            if (recent.remove(entry.key(), sequenceNumber)) {
-                recentEntries.decrementAndGet();
+        for (PackedMap.Entry entry : recent.entries(MemtableEntry.HEADER_BYTES)) {
+            if (recent.remove(entry.key(), sequenceNumber) && !new MemtableEntry(entry.value()).isRemoval()) {
+                recentHints.decrementAndGet();
             }
         }
         return true;

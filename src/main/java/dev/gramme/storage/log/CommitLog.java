@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +66,9 @@ public final class CommitLog implements AutoCloseable {
     private final boolean sync;
 
     private final int intervalMillis;
-    private final BooleanSupplier mustSlowDown;
+    private final Supplier<@Nullable LogPause> pause;
+    private final LogPauses pauses =
+            new LogPauses(System.nanoTime(), what -> LOG.log(System.Logger.Level.WARNING, what));
     private final Runnable onStatusChange;
 
     private List<Entry> queue = new ArrayList<>();
@@ -84,18 +86,17 @@ public final class CommitLog implements AutoCloseable {
     private boolean wasWritable = true;
 
     /**
-     * @param mustSlowDown whether the log must pause, because memtables take too much memory or merges have fallen
-     *     behind
+     * @param pause why the log must pause now; null if it need not
      * @param onStatusChange called when the log becomes writable, full or broken
      */
     public CommitLog(
-            LogWriter writer, StorageSettings settings, BooleanSupplier mustSlowDown, Runnable onStatusChange) {
+            LogWriter writer, StorageSettings settings, Supplier<@Nullable LogPause> pause, Runnable onStatusChange) {
         this.writer = writer;
         this.maxQueuedMutations = settings.maxQueuedMutations();
         this.maxQueuedBytes = settings.memory().queuedBytes();
         this.sync = settings.durability() == Durability.SYNC;
         this.intervalMillis = settings.intervalMillis();
-        this.mustSlowDown = mustSlowDown;
+        this.pause = pause;
         this.onStatusChange = onStatusChange;
         this.thread = new Thread(this::run, "gramme-log-" + settings.node());
         thread.setDaemon(true);
@@ -157,13 +158,18 @@ public final class CommitLog implements AutoCloseable {
      * paused.
      */
     public boolean isJammed() {
-        return hasOverflowed && mustSlowDown.getAsBoolean();
+        return hasOverflowed && pause.get() != null;
     }
 
     /** How long the log has had records and completed none, be it in a write, an fsync or a pause. Never blocks. */
     public long stalledNanos() {
         long sinceNanos = stalledSinceNanos;
         return sinceNanos == 0 ? 0 : System.nanoTime() - sinceNanos;
+    }
+
+    /** How long writes have waited for this reason since the start. Never blocks. */
+    public long pausedNanos(LogPause reason) {
+        return pauses.nanos(reason);
     }
 
     public long queuedBytes() {
@@ -236,18 +242,24 @@ public final class CommitLog implements AutoCloseable {
     private @Nullable List<Entry> take() throws InterruptedException {
         while (true) {
             boolean roll;
+            LogPause waitedFor;
+            long beganNanos = System.nanoTime();
             synchronized (lock) {
+                waitedFor = pauseOfQueue();
                 long waitMillis = waitMillis();
-                if (nothingToDo() && waitMillis >= 0) {
+                if (!rollRequested && !closing && (queue.isEmpty() || waitedFor != null) && waitMillis >= 0) {
                     lock.wait(waitMillis);
                 }
                 roll = rollRequested;
-                if (!roll && !mustPause() && !queue.isEmpty()) {
+                if (!roll && waitedFor == null && !queue.isEmpty() && pauseOfQueue() == null) {
                     return takeGroup();
                 }
                 if (!roll && closing && queue.isEmpty()) {
                     return null;
                 }
+            }
+            if (waitedFor != null) {
+                pauses.add(waitedFor, beganNanos, System.nanoTime());
             }
             if (roll) {
                 // Mutations that are queued now go to the new segment. They are in the memtables already.
@@ -261,12 +273,9 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    private boolean nothingToDo() {
-        return !rollRequested && !closing && (queue.isEmpty() || mustPause());
-    }
-
-    private boolean mustPause() {
-        return !closing && writer.isWritable() && mustSlowDown.getAsBoolean();
+    /** Why the queued records must wait; null if there are none, or if they need not. */
+    private @Nullable LogPause pauseOfQueue() {
+        return queue.isEmpty() || closing || !writer.isWritable() ? null : pause.get();
     }
 
     /**

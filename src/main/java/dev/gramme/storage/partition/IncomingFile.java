@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class IncomingFile implements BulkStore.Incoming {
     private static final System.Logger LOG = System.getLogger(IncomingFile.class.getName());
 
+    /** Writers may keep up with the catch-ups, and must not delay the installation forever. */
+    private static final int MAX_ROUNDS = 8;
+
     /**
      * These must stay the same between the loop's decision and the installation. The generation changes when the
      * partition is dropped or loses data, and the purged fence when tombstones are purged.
@@ -116,12 +119,15 @@ final class IncomingFile implements BulkStore.Incoming {
         if (!states.bulk().clearLog(partition, decided.generation)) {
             throw new IOException("it needs a checkpoint, which could not finish");
         }
-        // Without this, a purge in the memtable could be flushed and merged away between the two catch-ups.
+        // Without this, a purge in the memtable could be flushed and merged away between two catch-ups.
         if (!states.flusher().flushEarly(partition)) {
             throw new IOException("the partition is being dropped or purged");
         }
-        // Flushes continue during the first catch-up, and wait for the second.
-        catchUp(complete);
+        // Flushes wait only for the last catch-up, which follows a short one.
+        long bytes = Long.MAX_VALUE;
+        for (int round = 0; round < MAX_ROUNDS && bytes > RunningCopy.LAST_ROUND_BYTES; round++) {
+            bytes = catchUp(complete);
+        }
         synchronized (files.lock(partition)) {
             catchUp(complete);
             StateFile.FileVersion own = files.known().fileVersion(partition);
@@ -137,13 +143,14 @@ final class IncomingFile implements BulkStore.Incoming {
         }
     }
 
-    /** Adds the states of this node's own file that the received one does not have yet. */
-    private void catchUp(FileCopy complete) {
+    /** Adds the states of this node's own file that the received one does not have yet. Returns their size. */
+    private long catchUp(FileCopy complete) {
         RunFile own = files.existing(partition);
-        if (own != null) {
-            try (Snapshot snapshot = own.snapshot()) {
-                complete.catchUp(snapshot, Progress.unpaced());
-            }
+        if (own == null) {
+            return 0;
+        }
+        try (Snapshot snapshot = own.snapshot()) {
+            return complete.catchUp(snapshot, Progress.unpaced());
         }
     }
 

@@ -4,6 +4,7 @@ import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.run.RunFile;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +26,8 @@ final class OpenPartitionFiles {
     private final long maxBytes;
     /** The partition whose file was closed last to make room. */
     private final AtomicInteger lastClosed = new AtomicInteger();
-    /** The partition whose file is being compacted (merged or copied), and must stay open; -1 if none is. */
-    private volatile int merging = -1;
+    /** By partition, the merges and copies in progress, for which its file must stay open. */
+    private final AtomicIntegerArray merging;
 
     /**
      * @param processLimit how many files this process may have open
@@ -38,6 +39,7 @@ final class OpenPartitionFiles {
         int partitions = settings.partitions();
         this.maxBytes = settings.memory().maxBytesWrittenWhileOpen(partitions);
         this.files = new AtomicReferenceArray<>(partitions);
+        this.merging = new AtomicIntegerArray(partitions);
         this.locks = new Object[partitions];
         Arrays.setAll(locks, partition -> new Object());
         this.maxOpen = Math.max(1, processLimit / SHARE_OF_LIMIT);
@@ -99,14 +101,20 @@ final class OpenPartitionFiles {
         }
     }
 
-    /** Keeps the partition's file open, even if that exceeds the limit by one, until {@link #endMerge}. */
+    /** Keeps the partition's file open, even if that exceeds the limit, until {@link #endMerge}. */
     void beginMerge(int partition) {
-        merging = partition;
+        merging.incrementAndGet(partition);
+    }
+
+    boolean isMerging(int partition) {
+        return merging.get(partition) > 0;
     }
 
     /** Closes the file if much was written to it, because MVStore remembers the offset of each written page. */
     void endMerge(int partition) {
-        merging = -1;
+        if (merging.decrementAndGet(partition) > 0) {
+            return;
+        }
         RunFile file = files.get(partition);
         if (file != null && file.writtenBytes() > maxBytes && !known.isExported(partition)) {
             close(partition, file);
@@ -124,7 +132,7 @@ final class OpenPartitionFiles {
         int surplus = count() - maxOpen;
         for (int looked = 0; surplus > 0 && looked < files.length(); looked++) {
             int other = lastClosed.updateAndGet(last -> (last + 1) % files.length());
-            RunFile file = other == partition || other == merging ? null : files.get(other);
+            RunFile file = other == partition || isMerging(other) ? null : files.get(other);
             if (file != null) {
                 close(other, file);
                 surplus--;

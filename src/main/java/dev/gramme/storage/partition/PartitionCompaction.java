@@ -8,14 +8,12 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.BrokenFileException;
 import dev.gramme.storage.file.ReadError;
-import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StoreCopy;
-import dev.gramme.storage.run.FileCopy;
 import dev.gramme.storage.run.FileShape;
 import dev.gramme.storage.run.MergePolicy;
 import dev.gramme.storage.run.Progress;
 import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.run.Tier;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -35,11 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses and runs the compactions of partition files, on the merge thread. A merge combines sorted runs within a file.
- * A copy writes a new file to replace the old one, which gives space back to the file system, converts an old format,
+ * A {@link PartitionCopy} replaces the file, which gives space back to the file system, converts an old format,
  * or rebuilds the key index. Meanwhile readers go on using the file, and flushes add runs to it.
  *
- * <p>A copy catches up with those flushes, and is fsynced before it takes the old file's name. So a crash leaves one
- * file or the other, and both hold what the last checkpoint wrote. The log has everything since.
+ * <p>A long task may be interrupted by the merge of a {@link Tier}, in any file: see {@link #nextTier}.
  *
  * <p>A <em>rebuild</em> is a copy that derives the key index from the states again, which also converts an old format.
  */
@@ -51,8 +48,6 @@ public final class PartitionCompaction {
      * file would have to copy them.
      */
     private static final int COPIED_VALUES_SHARE = 8;
-    /** How many times a copy catches up while flushes go on. It then catches up once more while they wait. */
-    private static final int CATCH_UPS = 2;
 
     /** Beyond 1/16 of the live data, the excess of a new copy is taken for garbage. */
     private static final int MAX_OVERHEAD_SHARE = 16;
@@ -69,16 +64,7 @@ public final class PartitionCompaction {
     private final OpenPartitionFiles open;
     private final KnownFiles known;
     private final Set<Integer> toRebuild = ConcurrentHashMap.newKeySet();
-    /**
-     * @param compactVersion copying this version again would free nothing, whatever the estimate says; null if the copy
-     *     had to catch up
-     * @param overheadBytes by how much the copy exceeded the estimate of its size. No further copy frees that
-     */
-    private record LastCopy(StateFile.@Nullable FileVersion compactVersion, long overheadBytes) {
-        static final LastCopy NONE = new LastCopy(null, 0);
-    }
-
-    private final Map<Integer, LastCopy> copies = new HashMap<>();
+    private final Map<Integer, PartitionCopy.Result> copies = new HashMap<>();
 
     private volatile @Nullable RunningCopy runningCopy;
 
@@ -138,6 +124,48 @@ public final class PartitionCompaction {
                         .orElse(null);
     }
 
+    /** About how much the task writes. */
+    public long bytes(Task task) {
+        return task.isCopy
+                ? known.bytes(task.partition)
+                : known.shape(task.partition).dueBytes();
+    }
+
+    /** A merge that may interrupt a longer task, for {@link #mergeTier}. */
+    public record TierMerge(int partition, Tier tier) {}
+
+    /** Chooses the full tier with the most runs among those of up to {@code maxBytes}; null if there is none. */
+    public @Nullable TierMerge nextTier(long maxBytes, IntPredicate isEligible) {
+        return partitions(isEligible)
+                .filter(partition -> known.shape(partition).dueRuns() > 0)
+                .map(partition -> new TierMerge(partition, fullTier(partition)))
+                .filter(merge -> merge.tier.runs() > 0 && merge.tier.bytes() <= maxBytes)
+                .max(Comparator.comparingInt(merge -> merge.tier.runs()))
+                .orElse(null);
+    }
+
+    private Tier fullTier(int partition) {
+        RunFile file = open.get(partition);
+        return file == null ? dueMerge(partition) : file.fullTier();
+    }
+
+    private Tier dueMerge(int partition) {
+        FileShape shape = known.shape(partition);
+        return new Tier(shape.dueRuns(), shape.dueDepth(), shape.dueBytes());
+    }
+
+    /**
+     * How far merges are behind: the most overlapping runs that wait in one file, among the merges that fit into
+     * {@code room} bytes of disk space. The runs of a task in progress do not wait.
+     */
+    public int waitingRuns(long room, IntPredicate isEligible) {
+        return partitions(isEligible)
+                .map(partition -> open.isMerging(partition) ? fullTier(partition) : dueMerge(partition))
+                .mapToInt(due -> due.bytes() <= room ? due.depth() : 0)
+                .max()
+                .orElse(0);
+    }
+
     private Stream<Integer> partitions(IntPredicate isEligible) {
         return IntStream.range(0, open.partitions())
                 .filter(partition -> known.bytes(partition) > 0)
@@ -186,12 +214,12 @@ public final class PartitionCompaction {
      */
     private boolean isTooLarge(int partition, SpaceLimit limit) {
         long bytes = known.fileBytes(partition);
-        LastCopy last = copies.getOrDefault(partition, LastCopy.NONE);
+        PartitionCopy.Result last = copies.getOrDefault(partition, PartitionCopy.Result.NONE);
         long needed =
-                known.bytes(partition) + Math.min(last.overheadBytes, known.bytes(partition) / MAX_OVERHEAD_SHARE);
+                known.bytes(partition) + Math.min(last.overheadBytes(), known.bytes(partition) / MAX_OVERHEAD_SHARE);
         return (limit.isExceeded(bytes, needed)
                         || (known.hasShrunk(partition) && SpaceLimit.TIGHT.isExceeded(bytes, needed)))
-                && !Objects.equals(known.fileVersion(partition), last.compactVersion);
+                && !Objects.equals(known.fileVersion(partition), last.compactVersion());
     }
 
     private long freeableBytes(int partition) {
@@ -237,18 +265,41 @@ public final class PartitionCompaction {
      * @throws java.util.concurrent.CancellationException if {@code pace} has ended it
      */
     public void run(Task task, StoreCopy.Pace pace) throws IOException {
+        Progress progress = new Progress(pace);
+        if (task.isCopy) {
+            execute(task, file -> copy(task.partition, file, progress));
+        } else {
+            execute(task, file -> merge(task.partition, file, () -> file.merge(progress)));
+        }
+    }
+
+    /** Merges the file's smallest full tier, as {@link #run} does. The pace of another task may call this. */
+    public void mergeTier(int partition, StoreCopy.Pace pace) throws IOException {
+        Progress progress = new Progress(pace);
+        execute(
+                new Task(partition, /* isCopy= */ false),
+                file -> merge(partition, file, () -> file.mergeTier(progress)));
+    }
+
+    private interface Attempt {
+        void on(RunFile file) throws IOException;
+    }
+
+    private void execute(Task task, Attempt work) throws IOException {
         int partition = task.partition;
         open.beginMerge(partition);
         try (var counted = context.buffers().backgroundReads().of(task.work())) {
-            runOrQuarantine(task, new Progress(pace));
+            runOrQuarantine(task, work);
         } finally {
             open.endMerge(partition);
         }
-        // Opens the file again if the task has closed or replaced it, so that its shape is known.
-        files.existing(partition);
+        if (!files.quarantine().isSalvaging(partition)) {
+            // Opens the file again if the task has closed or replaced it, so that its shape is known.
+            files.existing(partition);
+        }
     }
 
-    private void runOrQuarantine(Task task, Progress progress) throws IOException {
+    private void runOrQuarantine(Task task, Attempt work) throws IOException {
         DamageConfirmation confirmation = new DamageConfirmation();
         for (int attempt = 1; ; attempt++) {
             RunFile file = files.existing(task.partition);
@@ -256,7 +307,7 @@ public final class PartitionCompaction {
                 return;
             }
             try {
-                runOnce(task, file, progress);
+                work.on(file);
                 return;
             } catch (StoreBrokenException | MVStoreException failure) {
                 Path path = context.partitionFile(task.partition);
@@ -285,75 +336,33 @@ public final class PartitionCompaction {
         return task.isCopy && !isOfOriginal;
     }
 
-    private void runOnce(Task task, RunFile file, Progress progress) throws IOException {
-        if (task.isCopy) {
-            copy(task.partition, file, progress);
-            return;
-        }
+    private void merge(int partition, RunFile file, Runnable merge) {
         boolean isDone = false;
         try {
-            file.merge(progress);
-            refreshShape(task.partition, file);
+            merge.run();
+            refreshShape(partition, file);
             isDone = true;
         } finally {
             if (!isDone) {
                 // The first commit after an opening removes the unfinished run.
-                open.close(task.partition, file);
+                open.close(partition, file);
             }
         }
     }
 
     private void copy(int partition, RunFile file, Progress progress) throws IOException {
-        Path path = StoreCopy.of(context.partitionFile(partition));
         boolean rebuilds = needsRebuild(partition);
-        StateFile.FileVersion began;
-        RunningCopy running;
-        // In the middle of a flush, the version is ahead of the snapshot, and the copy would pass for compact.
-        synchronized (open.lock(partition)) {
-            began = file.fileVersion();
-            running = new RunningCopy(file, path);
-        }
-        runningCopy = running;
-        try (FileCopy copy = new FileCopy(path, context)) {
-
-            try (Snapshot original = file.snapshot()) {
-                if (rebuilds || original.isOld()) {
-                    copy.catchUp(original, progress);
-                } else {
-                    copy.merge(original, progress);
-                }
-            }
-            for (int round = 0; round < CATCH_UPS; round++) {
-                catchUp(copy, file, progress);
-            }
-            synchronized (open.lock(partition)) {
-                if (open.get(partition) != file) {
-                    throw file.closed();
-                }
-                catchUp(copy, file, Progress.unpaced());
-                StateFile.FileVersion ended = file.fileVersion();
-                StateFile.FileVersion copied = copy.finish(ended);
-                long expectedBytes = running.expectedBytes();
-                files.writer().replace(partition, path, copied);
-                if (rebuilds) {
-                    toRebuild.remove(partition);
-                } else {
-                    copies.put(
-                            partition,
-                            new LastCopy(
-                                    ended.equals(began) ? copied : null,
-                                    Math.max(0, known.bytes(partition) - expectedBytes)));
-                }
+        PartitionCopy copy = new PartitionCopy(files, open, partition, file, rebuilds);
+        runningCopy = copy.running();
+        try {
+            PartitionCopy.Result result = copy.run(progress);
+            if (rebuilds) {
+                toRebuild.remove(partition);
+            } else {
+                copies.put(partition, result);
             }
         } finally {
             runningCopy = null;
-            Files.deleteIfExists(path);
-        }
-    }
-
-    private static void catchUp(FileCopy copy, RunFile file, Progress progress) {
-        try (Snapshot original = file.snapshot()) {
-            copy.catchUp(original, progress);
         }
     }
 }

@@ -227,6 +227,9 @@ public final class PartitionFiles {
         }
         Path path = context.partitionFile(partition);
         reportMissing(partition);
+        if (quarantine.isSalvaging(partition)) {
+            throw quarantine.reportSalvage(partition);
+        }
         StateFile.FileVersion validVersion = known.fileVersion(partition);
         if (validVersion == null) {
             removeUnnamed(partition, path);

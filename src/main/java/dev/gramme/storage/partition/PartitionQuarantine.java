@@ -4,13 +4,16 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.Quarantine;
+import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,23 +21,52 @@ import org.jspecify.annotations.Nullable;
  * Moves damaged or outdated partition files to the quarantine, where an operator can inspect them. A damaged file is
  * replaced by a copy of its intact states. Before readers can notice the loss, the partition is marked incomplete, so
  * that it is rebuilt from the other owners.
+ *
+ * <p>A small file is replaced by the thread that finds the damage. A large one is salvaged in the background, without
+ * the partition's lock, and is unavailable meanwhile.
  */
 public final class PartitionQuarantine {
     private static final System.Logger LOG = System.getLogger(PartitionQuarantine.class.getName());
 
+    /** The largest file for whose salvage a data loop or a checkpoint may wait. */
+    private static final int SMALL_BYTES = 16 << 20;
+
     private final StorageContext context;
     private final OpenPartitionFiles open;
     private final KnownFiles known;
-    private final StateSalvage salvage;
+    private final SalvageQueue salvages;
     private final Consumer<String> onDamage;
+    private volatile boolean isStarted;
 
     /** @param onDamage receives a sentence about each damaged file, after it was quarantined */
     PartitionQuarantine(StorageContext context, OpenPartitionFiles open, KnownFiles known, Consumer<String> onDamage) {
         this.context = context;
         this.open = open;
         this.known = known;
-        this.salvage = new StateSalvage(context, StateSalvage.MAX_NANOS);
+        this.salvages =
+                new SalvageQueue(known, "gramme-salvage-" + context.settings().node());
         this.onDamage = onDamage;
+    }
+
+    /** Allows salvages in the background. The replay of the log waits for them, because deltas need their bases. */
+    public void start() {
+        isStarted = true;
+    }
+
+    /** Cancels the salvages in the background. Their files stay as they are. */
+    public void stop() {
+        salvages.stop();
+    }
+
+    /** Whether the partition's file is being salvaged in the background. Nothing may open it meanwhile. */
+    public boolean isSalvaging(int partition) {
+        return salvages.contains(partition);
+    }
+
+    /** Reports the file as unavailable because of its salvage, and returns the exception for those who need it. */
+    StoreBrokenException reportSalvage(int partition) {
+        Path path = context.partitionFile(partition);
+        return context.unavailableFiles().report(path, new FileSystemException(null, null, StoreFailure.SALVAGING));
     }
 
     /** Replaces the partition's file, in which a checkpoint or a merge has read wrong bytes. */
@@ -91,17 +123,67 @@ public final class PartitionQuarantine {
 
     /** The caller holds the partition's lock. */
     private void replace(int partition, String what, boolean skipsUnreadable) {
+        if (isSalvaging(partition)) {
+            return;
+        }
         StateFile.FileVersion validVersion = known.fileVersion(partition);
         known.recordLoss(partition, () -> open.close(partition));
         Path path = context.partitionFile(partition);
-        Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
-        // The version of the copy with the intact states. If it stays null, the partition is left without a file.
-        StateFile.FileVersion whole = null;
-        if (validVersion != null) {
-            // The damaged file keeps its name meanwhile, and checkpoints note it as before. So a start after a crash
-            // finds the damage again, and starts over.
-            whole = salvage.newFile(partition, path, known.bytes(partition), validVersion, copy, skipsUnreadable);
+        // The damaged file keeps its name during the salvage, and checkpoints note it as before. So a start after a
+        // crash finds the damage again, and starts over.
+        if (validVersion != null && isStarted && takesLong(partition)) {
+            // Forgets a bad sector, which the other owners have already vouched for.
+            context.unavailableFiles().forget(path);
+            reportSalvage(partition);
+            salvages.add(
+                    partition,
+                    validVersion,
+                    isWanted -> salvageLarge(partition, what, validVersion, skipsUnreadable, isWanted));
+            return;
         }
+        Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
+        StateFile.FileVersion whole = validVersion == null
+                ? null
+                : new StateSalvage(context, () -> true)
+                        .newFile(partition, path, known.bytes(partition), validVersion, copy, skipsUnreadable);
+        install(partition, what, copy, whole);
+    }
+
+    /** Without room for the copy, a salvage fails at once, and its caller must learn that. */
+    private boolean takesLong(int partition) {
+        return Math.max(known.bytes(partition), known.fileBytes(partition)) > SMALL_BYTES
+                && StateSalvage.hasRoom(context, context.partitionFile(partition), known.bytes(partition));
+    }
+
+    private void salvageLarge(
+            int partition,
+            String what,
+            StateFile.FileVersion validVersion,
+            boolean skipsUnreadable,
+            BooleanSupplier isWanted) {
+        Path path = context.partitionFile(partition);
+        // Another name than that of a small salvage, which may begin while a cancelled one is still cleaning up.
+        Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".salvaged"));
+        try {
+            StateFile.FileVersion whole = new StateSalvage(context, isWanted)
+                    .newFile(partition, path, known.bytes(partition), validVersion, copy, skipsUnreadable);
+            synchronized (open.lock(partition)) {
+                if (isWanted.getAsBoolean()) {
+                    known.recordLoss(partition, () -> install(partition, what, copy, whole));
+                }
+            }
+        } finally {
+            StateSalvage.delete(context, copy);
+        }
+    }
+
+    /**
+     * Moves the damaged file to the quarantine. The caller holds the partition's lock.
+     *
+     * @param whole the version of the copy with the intact states; null to leave the partition without a file
+     */
+    private void install(int partition, String what, Path copy, StateFile.@Nullable FileVersion whole) {
+        Path path = context.partitionFile(partition);
         try {
             Quarantine quarantine = context.directory().quarantine();
             // With a copy, a hard link is preferred to a move, so that the partition has a file at every moment.
@@ -117,7 +199,7 @@ public final class PartitionQuarantine {
             }
         } catch (IOException failure) {
             if (whole != null) {
-                salvage.delete(copy);
+                StateSalvage.delete(context, copy);
             }
             // The file must stay known: an unknown one is deleted as the remains of a crash.
             throw context.unavailableFiles().report(path, failure);

@@ -13,7 +13,9 @@ import dev.gramme.storage.run.RunFile;
 import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +27,16 @@ import org.jspecify.annotations.Nullable;
 final class StateSalvage {
     private static final System.Logger LOG = System.getLogger(StateSalvage.class.getName());
 
-    /** The partition's data loop may wait meanwhile, and a loop that is stuck for 30 s fails the liveness probe. */
-    static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Merges within the new file may waste an eighth of it. Larger ones are left to the merge thread. */
+    private static final int MERGED_SHARE = 8;
 
     private final StorageContext context;
-    private final long maxNanos;
+    private final BooleanSupplier isWanted;
 
-    /** @param maxNanos the time limit for one file */
-    StateSalvage(StorageContext context, long maxNanos) {
+    /** @param isWanted asked regularly; false cancels the salvage */
+    StateSalvage(StorageContext context, BooleanSupplier isWanted) {
         this.context = context;
-        this.maxNanos = maxNanos;
+        this.isWanted = isWanted;
     }
 
     /**
@@ -45,6 +47,7 @@ final class StateSalvage {
      * @param skipsUnreadable whether to give up the parts that the disk can't read, too
      * @return the new file's version; null if nothing could be salvaged
      * @throws StoreBrokenException if a later attempt may salvage more, for example after an I/O error
+     * @throws CancellationException if it is no longer wanted
      */
     StateFile.@Nullable FileVersion newFile(
             int partition,
@@ -59,19 +62,17 @@ final class StateSalvage {
                 throw new StoreBrokenException(
                         "it is at an older state, which may have values that were deleted since");
             }
-
-            // The copy may use half of the space that is normally left free, as a compaction on a full disk may.
-            if (context.disk().usableBytes(damaged) - context.settings().minFreeBytes() / 2 < bytes) {
-                throw new IOException("no space left for a copy of " + bytes + " bytes");
-            }
+            requireRoom(damaged, bytes);
             try (Snapshot states = file.snapshot();
                     FileCopy intact = new FileCopy(copy, context)) {
-                copy(damaged, new IntactStates(states, partition, context.partitions()), intact);
+                copy(damaged, new IntactStates(states, partition, context.partitions()), intact, bytes);
                 if (!skipsUnreadable) {
                     source.requireNoFailedRead();
                 }
                 return intact.finish(file.fileVersion());
             }
+        } catch (CancellationException unwanted) {
+            throw unwanted;
         } catch (IOException | RuntimeException failure) {
             LOG.log(
                     System.Logger.Level.WARNING,
@@ -79,7 +80,7 @@ final class StateSalvage {
                     damaged,
                     failure.toString());
 
-            delete(copy);
+            delete(context, copy);
             if (Disk.isFull(failure)) {
                 throw new StoreBrokenException(
                         "the file " + damaged
@@ -96,7 +97,7 @@ final class StateSalvage {
     }
 
     /** Frees the room of a copy that is not used. */
-    void delete(Path copy) {
+    static void delete(StorageContext context, Path copy) {
         try {
             context.disk().delete(copy);
         } catch (IOException left) {
@@ -104,17 +105,31 @@ final class StateSalvage {
         }
     }
 
-    private void copy(Path damaged, IntactStates states, FileCopy into) {
-        long endNanos = System.nanoTime() + maxNanos;
-        while (states.next(into::add)) {
-            if (System.nanoTime() - endNanos >= 0) {
-                LOG.log(
-                        System.Logger.Level.ERROR,
-                        "There was no time to salvage all of {0}: about {1}% of its records remain only in the quarantine,"
-                                + " unless another owner has them",
-                        damaged,
-                        states.percentLeft());
-                return;
+    /** The copy may use half of the space that is normally left free, as a compaction on a full disk may. */
+    static boolean hasRoom(StorageContext context, Path damaged, long bytes) {
+        try {
+            return context.disk().usableBytes(damaged) - context.settings().minFreeBytes() / 2 >= bytes;
+        } catch (IOException unknown) {
+            // If something is wrong with the disk, the next write shows it.
+            return true;
+        }
+    }
+
+    private void requireRoom(Path damaged, long bytes) throws IOException {
+        if (!hasRoom(context, damaged, bytes)) {
+            throw new IOException("no space left for a copy of the intact records");
+        }
+    }
+
+    private void copy(Path damaged, IntactStates states, FileCopy into, long bytes) throws IOException {
+        AtomicBoolean hasNewRun = new AtomicBoolean();
+        while (states.next((record, state) -> hasNewRun.set(into.add(record, state)))) {
+            if (!isWanted.getAsBoolean()) {
+                throw new CancellationException("the node stops, or the file was removed");
+            }
+            if (hasNewRun.getAndSet(false)) {
+                requireRoom(damaged, 0);
+                into.mergeTiers(bytes / MERGED_SHARE);
             }
         }
     }

@@ -15,7 +15,7 @@
  * memtable ({@link dev.gramme.storage.partition.names}).
  *
  * <p><b>Merges.</b> {@link PartitionCompaction} merges a file's runs, or replaces the file by a copy. It shares the
- * partition's lock with flushes, and takes it only for one commit at a time.
+ * partition's lock with flushes, and takes it only for one commit at a time, or for the last few megabytes of a copy.
  *
  * <p><b>Dropping a partition.</b> One mutation hides everything at once
  * ({@link PartitionMemtable}). The file is deleted, or moved to the quarantine, by the

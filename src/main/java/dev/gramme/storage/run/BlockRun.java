@@ -192,6 +192,19 @@ final class BlockRun implements Run {
         }
     }
 
+    /** Writes this run to another file, page by page as it is stored. It counts there once a manifest lists it. */
+    BlockRun copyTo(RunFile target, Progress progress) {
+        long copyId = target.newRunId();
+        PendingPages copied = new PendingPages(target, mapName(copyId), map -> {});
+        Cursor<byte[], byte[]> all = pages(null, false);
+        while (store.checked(all::hasNext)) {
+            copied.add(all.next(), all.getValue());
+            progress.advance(all.getValue().length);
+        }
+        copied.commit();
+        return new BlockRun(target.store(), copyId, target.filters());
+    }
+
     private Block blockOf(byte[] key) {
         return nextBlock(pages(key, /* backwards= */ true), key, block -> block.covers(key));
     }

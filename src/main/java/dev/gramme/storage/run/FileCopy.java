@@ -4,6 +4,7 @@ import dev.gramme.model.version.Invariants;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StoreCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,19 +17,19 @@ import java.util.List;
  * it. Not thread-safe.
  *
  * <p>The original stays in use, so flushes add runs to it meanwhile. A copy is typically filled by {@link #merge},
- * follows those flushes by {@link #catchUp}, and ends with {@link #finish}.
+ * follows those flushes by {@link #append}, and ends with {@link #finish}.
  */
 public final class FileCopy implements AutoCloseable {
     private static final int BATCH_BYTES = 2 << 20;
-
-    /** The versions of an unfinished copy are negative, so that none can be mistaken for a version of the original. */
-    private static final StateFile.FileVersion UNFINISHED = new StateFile.FileVersion(Integer.MIN_VALUE, 0, 0);
 
     private final Path path;
     private final RunFile copy;
     private Batch batch = new Batch();
     /** The original's runs at the last catch-up. */
     private List<Run> copiedRuns = List.of();
+
+    /** The original's large values with lower ids were copied as they are. */
+    private long copiedValues;
 
     private boolean isFinished;
 
@@ -37,7 +38,7 @@ public final class FileCopy implements AutoCloseable {
         // MVStore would add to the rest of an earlier attempt.
         Files.deleteIfExists(path);
         this.copy = RunFile.open(path, StateFile.FileVersion.UNKNOWN, context, RunFile.Guard.NONE);
-        copy.store().countOnFrom(UNFINISHED);
+        copy.store().countOnFrom(StoreCopy.UNFINISHED);
     }
 
     RunFile file() {
@@ -47,24 +48,57 @@ public final class FileCopy implements AutoCloseable {
     /** Fills the empty copy with the large values and the merged runs of a file in the current format. */
     public void merge(Snapshot original, Progress progress) {
         Manifest manifest = original.manifest();
-        original.values().copy(manifest.nextValueId(), copy, progress);
+        original.values().copy(0, manifest.nextValueId(), copy, progress);
         Merge.write(manifest.runs(), List.of(), copy, progress).finish((empty, run) -> {
             Invariants.check(empty.runs().isEmpty(), "only an empty copy takes the merged runs, so none is lost");
             return manifest.withRuns(run);
         });
         copiedRuns = original.runs();
+        copiedValues = manifest.nextValueId();
+    }
+
+    /**
+     * Adds the runs and large values that the original has gained since {@link #merge} or the last call, as they are
+     * stored. They are valid here too, because the copy has the same states as the runs beneath them. That is much
+     * cheaper than the flushes that wrote them, so the copy gains on the original.
+     */
+    public void append(CopySource source, Progress progress) {
+        Snapshot original = source.snapshot();
+        Manifest manifest = original.manifest();
+        int gained = manifest.runs().size() - copiedRuns.size();
+        Invariants.check(
+                gained >= 0
+                        && copiedRuns.equals(
+                                manifest.runs().subList(gained, manifest.runs().size())),
+                "the runs that a copy has read are not merged, so no removal marker is lost");
+        if (gained == 0) {
+            return;
+        }
+        original.values().copy(copiedValues, manifest.nextValueId(), copy, progress);
+        List<BlockRun> runs = new ArrayList<>();
+        manifest.runs().subList(0, gained).forEach(run -> runs.add(run.copyTo(copy, progress)));
+        copy.commit(before -> {
+            source.removedValues().forEach(copy::removeValue);
+            runs.addAll(before.runs());
+            return manifest.withRuns(runs);
+        });
+        copiedRuns = original.runs();
+        copiedValues = manifest.nextValueId();
     }
 
     /**
      * Writes the states of the runs that the copy lacks, as flushes would. So it derives the indexes and the Merkle
      * leaves anew. The original may be flushed between two calls. If its runs are also merged, which discards the
      * markers of removed keys, the copy may keep such keys.
+     *
+     * @return the size of those states
      */
-    public void catchUp(Snapshot original, Progress progress) {
+    public long catchUp(Snapshot original, Progress progress) {
         List<Run> lacking = new ArrayList<>(original.runs());
         while (!lacking.isEmpty() && copiedRuns.contains(lacking.getLast())) {
             lacking.removeLast();
         }
+        long bytes = 0;
         EntryCursor entries = MergingCursor.over(lacking, Section.STATES.start(), false);
         for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
             MemtableEntry state = original.encoded(entry);
@@ -72,9 +106,11 @@ public final class FileCopy implements AutoCloseable {
                 copy.merge(progress);
             }
             progress.advance(entry.key().length + state.bytes().length);
+            bytes += entry.key().length + state.bytes().length;
         }
         flush();
         copiedRuns = original.runs();
+        return bytes;
     }
 
     /** Adds a state. Returns whether that has completed a run. */
@@ -85,6 +121,13 @@ public final class FileCopy implements AutoCloseable {
             flush();
         }
         return isFull;
+    }
+
+    /** Merges the full tiers of up to {@code maxBytes}, so that {@link #add} leaves few runs. */
+    public void mergeTiers(long maxBytes) {
+        for (Tier tier = copy.fullTier(); tier.runs() > 0 && tier.bytes() <= maxBytes; tier = copy.fullTier()) {
+            copy.mergeTier(Progress.unpaced());
+        }
     }
 
     private void flush() {

@@ -96,7 +96,7 @@ final class Flush {
         values.commit();
         run.finish((manifest, newest) -> {
             Invariants.check(nextValueId >= manifest.nextValueId(), "a flush never reuses the id of a large value");
-            replacedValues.build().forEach(before.values()::remove);
+            replacedValues.build().forEach(file::removeValue);
             List<BlockRun> runs =
                     Stream.concat(newest.stream(), manifest.runs().stream()).toList();
             return new Manifest(runs, manifest.liveWeight() + addedWeight, nextValueId, valueBytes);

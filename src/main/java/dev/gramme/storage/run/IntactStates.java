@@ -60,12 +60,6 @@ public final class IntactStates {
         }
     }
 
-    /** Estimates which share of the keys is still to come. */
-    public int percentLeft() {
-        int leaf = sources.stream().mapToInt(source -> source.leaf).min().orElse(MerkleTree.LEAVES);
-        return 100 - 100 * leaf / MerkleTree.LEAVES;
-    }
-
     private @Nullable MemtableEntry newestState(RunEntry readable) {
         try {
             RunEntry newest = newest(readable);

@@ -92,10 +92,10 @@ final class LargeValues {
         return nextId == 0 ? null : store.checked(() -> new Cursor<>(root, from, key(nextId - 1), true));
     }
 
-    /** Copies the values with ids below {@code nextId} to another file. */
-    void copy(long nextId, RunFile target, Progress progress) {
+    /** Copies the values with ids from {@code firstId} and below {@code nextId} to another file. */
+    void copy(long firstId, long nextId, RunFile target, Progress progress) {
         PendingPages pages = writer(target);
-        Cursor<byte[], byte[]> values = pages(null, nextId);
+        Cursor<byte[], byte[]> values = firstId == nextId ? null : pages(key(firstId), nextId);
         while (values != null && store.checked(values::hasNext)) {
             pages.add(values.next(), values.getValue());
             progress.advance(values.getValue().length);

@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +52,10 @@ public final class RunFile {
     private final LongAdder passedRemovals = new LongAdder();
 
     private volatile Snapshot current;
+    /** The newest run that a merge or copy in progress reads. Only newer ones may be merged meanwhile. */
+    private volatile @Nullable Run newestReserved;
+
+    private volatile LongConsumer onValueRemoved = id -> {};
     /** True until the first commit, which removes the runs and values that an interrupted flush or merge has left. */
     private boolean mayHaveOrphans = true;
 
@@ -216,15 +222,60 @@ public final class RunFile {
 
     /** Merges the runs that the {@link MergePolicy} names, if there are any. */
     public void merge(Progress progress) {
+        merge(this::dueRuns, progress);
+    }
+
+    /** Describes the merge that {@link #mergeTier} would do, without reading the file. */
+    public Tier fullTier() {
+        List<BlockRun> runs = fullTier(current.manifest());
+        return new Tier(runs.size(), MergePolicy.depth(runs), Manifest.bytesOf(runs));
+    }
+
+    private List<BlockRun> fullTier(Manifest manifest) {
+        Run reserved = newestReserved;
+        return MergePolicy.fullTier(
+                manifest.runs().stream().takeWhile(run -> run != reserved).toList(),
+                run -> run.summary().storedBytes());
+    }
+
+    /**
+     * Merges the full tier with the smallest runs, if there is one. This may interrupt another merge or a copy of the
+     * file, because it takes only runs that are newer than theirs.
+     */
+    public void mergeTier(Progress progress) {
+        merge(this::fullTier, progress);
+    }
+
+    private void merge(Function<Manifest, List<BlockRun>> choice, Progress progress) {
+        Run reservedBefore = newestReserved;
         try (Snapshot before = snapshot()) {
-            List<BlockRun> inputs = dueRuns(before.manifest());
+            List<BlockRun> inputs = choice.apply(before.manifest());
             if (inputs.size() == before.runs().size()) {
                 passedRemovals.reset();
             }
             if (!inputs.isEmpty()) {
+                reserve(inputs.getFirst());
                 Merge.inPlace(this, before, inputs, progress);
             }
+        } finally {
+            reserve(reservedBefore);
         }
+    }
+
+    /** Keeps {@link #mergeTier} from this run and all older ones; null releases them. */
+    void reserve(@Nullable Run newest) {
+        newestReserved = newest;
+    }
+
+    /** From now on, tells {@code listener} the id of each large value that a flush removes, within its commit. */
+    void onValueRemoved(LongConsumer listener) {
+        onValueRemoved = listener;
+    }
+
+    /** Removes a large value. Call this only within {@link #commit}. */
+    void removeValue(long id) {
+        current.values().remove(id);
+        onValueRemoved.accept(id);
     }
 
     /** Lets {@code change} write to the store's maps, commits that with the manifest that it returns, and fsyncs. */

@@ -12,13 +12,19 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
+import dev.gramme.protocol.dataplane.background.LatencySignal;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hints for an owner that stays down expire when they are too many or too old. */
 @Timeout(60)
@@ -56,6 +62,55 @@ class HintExpiryTest {
         four.put(owners.get(0), KEY, CausalContext.EMPTY, "v".repeat(100));
         four.pass(1_000);
         assertEquals(0, four.hints());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 2_000})
+    void hints_level_off_near_the_limit_while_clients_leave_no_time_for_background_work(int writes) {
+        int limit = 32 << 10;
+        MiniCluster four = four(new HintLimits(limit, 1_000_000));
+        four.control = node -> new NoBackgroundWork();
+        four.ids.forEach(four::start);
+        NodeId absent = four.ids.getLast();
+        four.down(absent);
+
+        for (int i = 1; i <= writes; i++) {
+            four.send(four.ids.get(i % 3), four.command(Key.of("b", "k" + i), CausalContext.EMPTY, "v".repeat(1_000)));
+            if (i % 20 == 0) {
+                four.pass(4 * DataPlane.TICK_MILLIS);
+            }
+        }
+
+        for (NodeId node : four.ids) {
+            Hints hints = four.disks.get(node).hints();
+            long bytes =
+                    hints.counts().keySet().stream().mapToLong(hints::bytes).sum();
+            assertTrue(bytes < 3 * limit, node + " has " + bytes + " bytes");
+        }
+        assertTrue(four.count(MetricEvent.HINT_RETIRED) > 0);
+    }
+
+    private static final class NoBackgroundWork implements BackgroundAdmission, BackgroundBudget {
+        @Override
+        public void observe(LatencySignal what, long value, long nowNanos) {}
+
+        @Override
+        public BackgroundBudget of(BackgroundWork work) {
+            return this;
+        }
+
+        @Override
+        public boolean isOpen(long nowNanos) {
+            return false;
+        }
+
+        @Override
+        public int sliceBytes(int mostBytes) {
+            return 1;
+        }
+
+        @Override
+        public void used(long bytes, long nowNanos) {}
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Durability;
 import dev.gramme.storage.Fixture;
+import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.StorageMemory;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.Disk;
@@ -18,6 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +61,10 @@ class CommitLogTest {
     }
 
     private CommitLog open(StorageSettings with) throws IOException {
+        return open(with, () -> null);
+    }
+
+    private CommitLog open(StorageSettings with, Supplier<LogPause> pause) throws IOException {
         LogRecovery.Result found = recover(new ArrayList<>());
         LogWriter writer = new LogWriter(
                 Disk.REAL,
@@ -65,7 +74,7 @@ class CommitLogTest {
                 LogEndMark.read(directory),
                 new UnavailableFiles(),
                 found);
-        return new CommitLog(writer, with, () -> false, () -> {});
+        return new CommitLog(writer, with, pause, () -> {});
     }
 
     private LogRecovery.Result recover(List<Mutation> into) throws IOException {
@@ -91,6 +100,33 @@ class CommitLogTest {
         assertThat(queue.append(LogRecord.of(List.of(mutation(2, 10))), outcome -> {}))
                 .isFalse();
         assertThat(queue.queuedMutations()).isEqualTo(1);
+    }
+
+    @Test
+    void the_wait_of_a_write_is_counted_for_the_reason_of_the_pause() throws IOException {
+        AtomicInteger asked = new AtomicInteger();
+        try (CommitLog log = open(withQueue(1_000), () -> asked.incrementAndGet() < 4 ? LogPause.COPY : null)) {
+            CompletableFuture<PersistCallback.Outcome> outcome = new CompletableFuture<>();
+            log.start();
+            log.append(LogRecord.of(List.of(mutation(1, 10))), outcome::complete);
+
+            assertThat(Fixture.await(outcome)).isEqualTo(PersistCallback.Outcome.DURABLE);
+            assertThat(log.pausedNanos(LogPause.COPY)).isPositive();
+            assertThat(log.pausedNanos(LogPause.MEMTABLES)).isZero();
+        }
+    }
+
+    @Test
+    void a_reason_that_takes_a_second_of_a_minute_is_reported_once_in_that_minute() {
+        List<String> lines = new ArrayList<>();
+        LogPauses pauses = new LogPauses(0, lines::add);
+        for (int second = 0; second < 120; second++) {
+            long nanos = TimeUnit.SECONDS.toNanos(second);
+            pauses.add(LogPause.MERGES, nanos, nanos + TimeUnit.MILLISECONDS.toNanos(100));
+            pauses.add(LogPause.COPY, nanos, nanos + TimeUnit.MILLISECONDS.toNanos(10));
+        }
+
+        assertThat(lines).hasSize(2).allMatch(line -> line.contains("merges have fallen behind"));
     }
 
     @Test

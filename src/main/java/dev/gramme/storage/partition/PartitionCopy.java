@@ -1,0 +1,119 @@
+package dev.gramme.storage.partition;
+
+import dev.gramme.storage.StorageContext;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StoreCopy;
+import dev.gramme.storage.run.CopySource;
+import dev.gramme.storage.run.FileCopy;
+import dev.gramme.storage.run.Progress;
+import dev.gramme.storage.run.RunFile;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces a partition's file by a copy, while readers use the file and flushes add runs to it. The copy catches up
+ * with those flushes in rounds. Only the last round holds the partition's lock, and {@link RunningCopy} keeps it small.
+ *
+ * <p>The copy is fsynced before it takes the old file's name. So a crash leaves one file or the other, and both hold
+ * what the last checkpoint wrote. The log has everything since.
+ */
+final class PartitionCopy {
+    /**
+     * @param compactVersion copying this version again would free nothing, whatever the estimate says; null if the copy
+     *     had to catch up
+     * @param overheadBytes by how much the copy exceeded the estimate of its size. No further copy frees that
+     */
+    record Result(StateFile.@Nullable FileVersion compactVersion, long overheadBytes) {
+        static final Result NONE = new Result(null, 0);
+    }
+
+    private final PartitionFiles files;
+    private final StorageContext context;
+    private final OpenPartitionFiles open;
+    private final int partition;
+    private final RunFile file;
+    private final boolean rebuilds;
+    private final Path path;
+    private final StateFile.FileVersion began;
+    private final RunningCopy running;
+    private final CopySource source;
+
+    /**
+     * {@link #run} must follow.
+     *
+     * @param rebuilds whether to derive the key index from the states again, which also converts an old format
+     */
+    PartitionCopy(PartitionFiles files, OpenPartitionFiles open, int partition, RunFile file, boolean rebuilds) {
+        this.files = files;
+        this.context = files.context();
+        this.open = open;
+        this.partition = partition;
+        this.file = file;
+        this.path = StoreCopy.of(context.partitionFile(partition));
+        // In the middle of a flush, the version is ahead of the snapshot, and the copy would pass for compact.
+        synchronized (open.lock(partition)) {
+            this.began = file.fileVersion();
+            this.running = new RunningCopy(file, path);
+            this.source = new CopySource(file);
+        }
+        this.rebuilds = rebuilds || source.snapshot().isOld();
+    }
+
+    RunningCopy running() {
+        return running;
+    }
+
+    @SuppressWarnings("try") // The blocks only need to be held.
+    Result run(Progress progress) throws IOException {
+        try (source;
+                Closeable blocks = StoreCopy.holdBlocks(context.partitionFile(partition));
+                FileCopy copy = new FileCopy(path, context)) {
+            if (rebuilds) {
+                copy.catchUp(source.snapshot(), progress);
+            } else {
+                copy.merge(source.snapshot(), progress);
+            }
+            while (true) {
+                synchronized (open.lock(partition)) {
+                    if (beginRound()) {
+                        catchUp(copy, Progress.unpaced());
+                        return replaceBy(copy);
+                    }
+                }
+                catchUp(copy, progress);
+            }
+        } finally {
+            Files.deleteIfExists(path);
+        }
+    }
+
+    /** Returns whether the round is the last one. */
+    private boolean beginRound() {
+        if (open.get(partition) != file) {
+            throw file.closed();
+        }
+        long bytes = source.bytesBehind();
+        source.advance();
+        return running.beginRound(bytes, context.settings().memory().unflushedBytes());
+    }
+
+    private void catchUp(FileCopy copy, Progress progress) {
+        if (rebuilds) {
+            copy.catchUp(source.snapshot(), progress);
+        } else {
+            copy.append(source, progress);
+        }
+    }
+
+    private Result replaceBy(FileCopy copy) throws IOException {
+        StateFile.FileVersion ended = file.fileVersion();
+        StateFile.FileVersion copied = copy.finish(ended);
+        long expectedBytes = running.expectedBytes();
+        files.writer().replace(partition, path, copied);
+        return new Result(
+                ended.equals(began) ? copied : null, Math.max(0, files.known().bytes(partition) - expectedBytes));
+    }
+}

@@ -1,0 +1,153 @@
+package dev.gramme.storage.hint;
+
+import static dev.gramme.storage.Fixture.OTHER;
+import static dev.gramme.storage.Fixture.key;
+import static dev.gramme.storage.Fixture.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.storage.Fixture;
+import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.directory.PowerFailureDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HintCopyTest {
+    private static final int KEYS = 200;
+
+    @TempDir
+    private Path directory;
+
+    private final Random random = new Random(1);
+    private final Map<Integer, VersionSet> model = new HashMap<>();
+    private PowerFailureDisk disk;
+    private NodeStorage storage;
+
+    @BeforeEach
+    void open() {
+        disk = new PowerFailureDisk(random.nextLong());
+        storage = NodeStorage.open(Fixture.segments(Fixture.settings(directory), 16 << 20, 0), disk);
+    }
+
+    @AfterEach
+    void close() {
+        storage.close();
+    }
+
+    private void set(int number, int bytes) {
+        VersionSet hint = Fixture.state(new Dot(1, 1), Fixture.randomBytes(random, bytes));
+        Fixture.persist(storage, new Mutation.SetHint(partition(number), key(number), OTHER, hint));
+        model.put(number, hint);
+    }
+
+    private void drop(int number) {
+        Fixture.persist(storage, new Mutation.DropHint(partition(number), key(number), OTHER));
+        model.remove(number);
+    }
+
+    private void change(int count) {
+        for (int i = 0; i < count; i++) {
+            int number = random.nextInt(KEYS);
+            if (i % 4 == 0) {
+                drop(number);
+            } else {
+                set(number, i % 4 == 1 ? 100 : 50_000);
+            }
+        }
+        checkpoint();
+    }
+
+    private void checkpoint() {
+        Fixture.persistNow(storage, new Mutation.Barrier(0));
+        assertThat(storage.checkpoint()).isTrue();
+    }
+
+    private void check() {
+        for (int number = 0; number < KEYS; number++) {
+            assertThat(storage.hints().read(partition(number), key(number), OTHER))
+                    .isEqualTo(model.get(number));
+        }
+        assertThat(storage.hints().counts()).containsEntry(OTHER, (long) model.size());
+        assertThat(storage.status().damage()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_copy_ends_with_the_changes_of_the_checkpoints_between_its_parts(boolean isMarked) throws IOException {
+        change(300);
+        AtomicInteger parts = new AtomicInteger();
+
+        boolean isReplaced = Fixture.hintFile(storage).compact(bytes -> {
+            parts.incrementAndGet();
+            change(20);
+            return true;
+        });
+
+        assertThat(isReplaced).isTrue();
+        assertThat(parts).hasValueGreaterThan(1);
+        check();
+        if (isMarked) {
+            change(20);
+        }
+        disk.left.set(0);
+        storage.crash();
+        disk.failPower(directory);
+        open();
+        check();
+    }
+
+    @Test
+    void a_failure_of_the_copy_does_not_fail_the_checkpoint() {
+        change(300);
+
+        assertThatThrownBy(() -> Fixture.hintFile(storage).compact(bytes -> {
+                    disk.forcing = name -> name.endsWith(".new") ? new IOException("Input/output error") : null;
+                    change(40);
+                    return true;
+                }))
+                .hasStackTraceContaining("Input/output error");
+
+        check();
+        assertThat(directory.resolve("hints.mv.new")).doesNotExist();
+    }
+
+    @Test
+    void a_copy_has_each_large_hint_once() throws IOException {
+        for (int number = 0; number < 4; number++) {
+            set(number, 1_100_000);
+        }
+        checkpoint();
+
+        assertThat(Fixture.hintFile(storage).compact(bytes -> true)).isTrue();
+
+        assertThat(Files.size(directory.resolve("hints.mv"))).isLessThan(4_600_000);
+    }
+
+    @Test
+    void hints_that_come_and_go_do_not_make_the_others_seem_smaller() {
+        for (int number = 0; number < 50; number++) {
+            set(number, 10_000);
+        }
+        checkpoint();
+        for (int number = 50; number < KEYS; number++) {
+            set(number, 10_000);
+            drop(number);
+        }
+
+        assertThat(storage.hints().bytes(OTHER)).isBetween(450_000L, 600_000L);
+    }
+}
