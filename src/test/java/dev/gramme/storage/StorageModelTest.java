@@ -14,6 +14,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.storage.directory.Ballast;
 import dev.gramme.storage.directory.Volume;
+import dev.gramme.storage.run.MergePolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the storage with a plain map through writes, purges, flushes, merges, copies and power failures. More seeds:
@@ -248,5 +250,35 @@ class StorageModelTest {
             case 5 -> Content.value(Bytes.utf8("text ".repeat(node.random.nextInt(8_000))), "text/plain");
             default -> node.noise(node.random.nextInt(2_000));
         };
+    }
+
+    /** A restore writes keys in token order, so its runs hardly overlap, and their merge keeps most blocks. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_merge_of_adjacent_runs_has_the_writes_and_purges_that_came_in_between(boolean isCopy) throws IOException {
+        int keysPerRun = 201;
+        List<Key> keys = IntStream.range(0, MergePolicy.TIER_RUNS * keysPerRun)
+                .mapToObj(ModelledStorage::key)
+                .sorted()
+                .toList();
+        try (ModelledStorage node = new ModelledStorage(directory, 1, 1 << 20)) {
+            for (int i = 0; i < keys.size(); i++) {
+                node.put(
+                        keys.get(i),
+                        i % 97 == 0 ? node.noise(6_000) : Content.value(Bytes.utf8((i + " ").repeat(200)), ""));
+                if ((i + 1) % keysPerRun == 0) {
+                    node.put(keys.get(node.random.nextInt(i)), node.noise(100));
+                    node.purge(keys.get(node.random.nextInt(i)));
+                    node.flush();
+                }
+            }
+            node.merge(isCopy, () -> {});
+
+            assertThat(Fixture.partitionFiles(node.storage).known().shape(0).runs())
+                    .isOne();
+            node.failPower();
+            node.check();
+            assertThat(node.scrub()).isZero();
+        }
     }
 }

@@ -32,6 +32,7 @@ public final class Cells {
     private static final int LINKS_AT = CELLS_PER_SLAB * CONTENT_BYTES;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private volatile byte[][] slabs = new byte[0][];
     private volatile long usedBytes;
@@ -158,8 +159,23 @@ public final class Cells {
         if (at + length > CONTENT_BYTES) {
             return Arrays.compareUnsigned(bytes, read(chain, at, length));
         }
+        byte[] slab = slab(chain);
         int from = content(chain) + at;
-        return Arrays.compareUnsigned(bytes, 0, bytes.length, slab(chain), from, from + length);
+        // Keys are short, and most differ early, so a general comparison costs more than it saves.
+        int same = 0;
+        for (int common = Math.min(bytes.length, length); same + Long.BYTES <= common; same += Long.BYTES) {
+            long ours = (long) LONG.get(bytes, same);
+            long stored = (long) LONG.get(slab, from + same);
+            if (ours != stored) {
+                return Long.compareUnsigned(ours, stored);
+            }
+        }
+        for (; same < bytes.length && same < length; same++) {
+            if (bytes[same] != slab[from + same]) {
+                return Byte.compareUnsigned(bytes[same], slab[from + same]);
+            }
+        }
+        return bytes.length - length;
     }
 
     private int next(int cell) {

@@ -106,11 +106,22 @@ public final class PackedMap {
 
     /** Removes the key unless it was put again after that sequence number. Returns whether it was removed. */
     public synchronized boolean remove(byte[] key, long sequenceNumber) {
-        int node = find(key);
+        int parent = NONE;
+        int side = LEFT;
+        int node = root;
+        for (int order; node != NONE && (order = compare(key, node)) != 0; node = child(parent, side)) {
+            parent = node;
+            side = order < 0 ? LEFT : RIGHT;
+        }
         if (node == NONE || sequenceNumber(node) > sequenceNumber) {
             return false;
         }
-        root = unlink(root, key);
+        int joined = join(child(node, LEFT), child(node, RIGHT));
+        if (parent == NONE) {
+            root = joined;
+        } else {
+            withChild(parent, side, joined);
+        }
         bytes -= footprint(node);
         cells.free(node);
         return true;
@@ -210,16 +221,6 @@ public final class PackedMap {
         }
         int otherSide = side == LEFT ? RIGHT : LEFT;
         return withChild(below, otherSide, withChild(tree, side, child(below, otherSide)));
-    }
-
-    /** Takes a key out of a subtree that has it. Returns the subtree's new root. */
-    private int unlink(int tree, byte[] key) {
-        int order = compare(key, tree);
-        if (order == 0) {
-            return join(child(tree, LEFT), child(tree, RIGHT));
-        }
-        int side = order < 0 ? LEFT : RIGHT;
-        return withChild(tree, side, unlink(child(tree, side), key));
     }
 
     private int join(int lower, int higher) {

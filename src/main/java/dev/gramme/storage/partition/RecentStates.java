@@ -35,6 +35,9 @@ final class RecentStates {
     /** Marks a note as unknown. It never matches, because a revision is odd only while the file is changing. */
     private static final int NO_REVISION = 1;
 
+    /** How much of each state a flush copies together with its key. */
+    private static final int READ_AHEAD_BYTES = 2 << 10;
+
     private static final Visibility[] VISIBILITIES = Visibility.values();
 
     private final Cells memory;
@@ -118,7 +121,10 @@ final class RecentStates {
     /** The key's state in the file at this revision; null if that is not known. */
     @Nullable
     StateHeader replaced(byte[] record, int revision) {
-        byte[] bytes = namesOf(record).get(IndexKeys.ofRecord(record), NOTE_BYTES);
+        return replacedIn(namesOf(record).get(IndexKeys.ofRecord(record), NOTE_BYTES), revision);
+    }
+
+    private static @Nullable StateHeader replacedIn(byte @Nullable [] bytes, int revision) {
         ByteBuffer note = bytes == null ? null : ByteBuffer.wrap(bytes);
         return note != null && note.getInt() == revision && KnownFiles.isSettled(revision)
                 ? new StateHeader(note.getLong(), VISIBILITIES[note.get()], note.getShort())
@@ -187,19 +193,37 @@ final class RecentStates {
         /** @param revision of the file that receives the changes */
         Changes changes(int revision) {
             return new Changes() {
+                // A flush mostly asks about the key that an iterator has just returned, which saves the search.
+                private PackedMap.@Nullable Entry lastByToken;
+                private byte[] lastByName = {};
+                private byte[] lastNote = {};
+
                 @Override
                 public Iterator<byte[]> byToken() {
-                    return map(byToken.entries(/* maxBytes= */ 0), PackedMap.Entry::key);
+                    return map(byToken.entries(READ_AHEAD_BYTES), entry -> {
+                        lastByToken = entry;
+                        return entry.key();
+                    });
                 }
 
                 @Override
                 public Iterator<byte[]> byName(boolean withSortKey) {
                     PackedMap names = withSortKey ? recordsByName : keysByName;
-                    return map(names.entries(PackedMap.WHOLE), name -> recordIn(name.value()));
+                    return map(names.entries(PackedMap.WHOLE), name -> {
+                        lastNote = name.value();
+                        lastByName = recordIn(lastNote);
+                        return lastByName;
+                    });
                 }
 
                 @Override
                 public @Nullable MemtableEntry get(byte[] record, int maxBytes) {
+                    if (lastByToken instanceof PackedMap.Entry last
+                            && last.sequenceNumber() <= sequenceNumber
+                            && (maxBytes <= READ_AHEAD_BYTES || last.value().length < READ_AHEAD_BYTES)
+                            && Arrays.equals(last.key(), record)) {
+                        return new MemtableEntry(last.value());
+                    }
                     byte[] entry = byToken.getUpTo(sequenceNumber, record, maxBytes);
                     entry = entry == null ? overwritten.get(record, maxBytes) : entry;
                     return entry == null ? null : new MemtableEntry(entry);
@@ -207,7 +231,9 @@ final class RecentStates {
 
                 @Override
                 public @Nullable StateHeader replaced(byte[] record) {
-                    return RecentStates.this.replaced(record, revision);
+                    return Arrays.equals(lastByName, record)
+                            ? replacedIn(lastNote, revision)
+                            : RecentStates.this.replaced(record, revision);
                 }
 
                 @Override

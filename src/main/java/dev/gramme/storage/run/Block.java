@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
 import org.h2.mvstore.DataUtils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unit in which a sorted run (an SSTable within a partition's file) is compressed and read: its entries in one
@@ -22,10 +23,12 @@ final class Block {
 
     private final byte[] start;
     private final byte[] end;
+    private final byte[] packed;
     private final ByteBuffer entries;
 
     Block(byte[] start, byte[] packed) {
         this.start = start;
+        this.packed = packed;
         this.entries = Compression.unpack(packed);
         int lengthAt = entries.limit() - Integer.BYTES;
         entries.limit(lengthAt - entries.getInt(lengthAt));
@@ -48,6 +51,12 @@ final class Block {
     /** The first key above the range. */
     byte[] end() {
         return end;
+    }
+
+    /** Returns this block as it is stored, if it has the same entries and the same end as {@code other}. */
+    byte @Nullable [] packedIfEqual(ByteWriter other) {
+        byte[] bytes = entries.array();
+        return Arrays.equals(bytes, entries.position(), bytes.length, other.array(), 0, other.size()) ? packed : null;
     }
 
     boolean covers(byte[] key) {

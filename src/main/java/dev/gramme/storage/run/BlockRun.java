@@ -248,6 +248,11 @@ final class BlockRun implements Run {
         return (summary.sections() & RunSummary.DIGEST_PAGES) != 0;
     }
 
+    /** Returns the block of the entry that an ascending {@link #cursor} has returned last. */
+    static Block currentBlock(EntryCursor cursor) {
+        return ((Forwards) cursor).block;
+    }
+
     private final class Forwards implements EntryCursor {
         private Block block;
         private EntryCursor entries;

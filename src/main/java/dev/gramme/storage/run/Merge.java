@@ -38,10 +38,13 @@ final class Merge {
     static RunWriter write(List<BlockRun> inputs, List<Run> older, RunFile target, Progress progress) {
         RunWriter output = new RunWriter(target);
         for (Section section : Section.values()) {
-            EntryCursor entries = MergingCursor.over(inputs, section.start(), false);
+            List<EntryCursor> cursors = inputs.stream()
+                    .map(run -> run.cursor(section.start(), false))
+                    .toList();
+            MergingCursor entries = new MergingCursor(cursors, false);
             for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
                 if (!entry.isRemoval() || mayHide(entry, older)) {
-                    output.add(entry);
+                    output.add(entry, BlockRun.currentBlock(cursors.get(entries.source())));
                 }
                 progress.advance(entry.bytes());
             }

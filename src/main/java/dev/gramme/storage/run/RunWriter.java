@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one new sorted run into a partition's file, for a {@link Flush} or a {@link Merge}. It takes entries in the
@@ -24,6 +25,8 @@ final class RunWriter {
     private static final int STATE_BLOCK_BYTES = 4 << 10;
     /** A shorter {@linkplain Run#endOfStretch stretch} is not recorded, because it hardly fills a block. */
     private static final int MIN_STRETCH_ENTRIES = 128;
+    /** After so many adjacent blocks of one input, it is worth one short block to get in step with that input. */
+    private static final int MIN_STREAK_BLOCKS = 8;
 
     private final RunFile file;
     private final long id;
@@ -33,6 +36,8 @@ final class RunWriter {
     private final ByteWriter block = new ByteWriter(2 * BLOCK_BYTES);
     private byte[] blockStart = {};
     private byte[] lastKey = {};
+    private @Nullable Block lastSource;
+    private int streakBlocks;
 
     private byte[] stretchStart = {};
     private long stretchEntries;
@@ -72,6 +77,16 @@ final class RunWriter {
 
     /** @param entry its key is above all earlier ones */
     void add(RunEntry entry) {
+        add(entry, null);
+    }
+
+    /**
+     * Where the inputs of a merge don't overlap, as after a restore, the new blocks end where theirs did, and are not
+     * compressed again.
+     *
+     * @param source the block from which a merge has taken the entry
+     */
+    void add(RunEntry entry, @Nullable Block source) {
         Section section = entry.section();
         if (section.isSummed() && entry.value().length == 0) {
             return;
@@ -87,9 +102,15 @@ final class RunWriter {
             endStretch();
             compression.forgetFailures();
             sections |= 1 << section.ordinal();
+        } else if (source != null && continuesLongStreak(source) && block.size() >= blockBytes / 2) {
+            endBlock(source.start());
         } else if (block.size() >= blockBytes || entry.bytes() >= blockBytes) {
             // The shortest key that separates the two.
             endBlock(Arrays.copyOf(entry.key(), shared + 1));
+        }
+        if (source != lastSource) {
+            streakBlocks = source != null && followsLastSource(source) ? streakBlocks + 1 : 0;
+            lastSource = source;
         }
         Block.write(block, entry);
         if (section == Section.RECORDS || section == Section.NAMES) {
@@ -107,10 +128,23 @@ final class RunWriter {
         }
     }
 
+    private boolean continuesLongStreak(Block source) {
+        return streakBlocks >= MIN_STREAK_BLOCKS && followsLastSource(source);
+    }
+
+    private boolean followsLastSource(Block source) {
+        return lastSource != null && Arrays.equals(lastSource.end(), source.start());
+    }
+
+    private byte[] packBlock() {
+        byte[] stored = lastSource == null ? null : lastSource.packedIfEqual(block);
+        return stored == null ? compression.pack(block.array(), block.size()) : stored;
+    }
+
     private void endBlock(byte[] nextStart) {
         if (block.size() > 0) {
             Block.writeEnd(block, nextStart);
-            byte[] packed = compression.pack(block.array(), block.size());
+            byte[] packed = packBlock();
             pages.add(blockStart, packed);
             if (Section.of(blockStart) == Section.STATES) {
                 digests.blockEnded(nextStart, packed.length);
