@@ -210,6 +210,9 @@ public final class Formats {
     /** No new message: such members keep the history of the last hour. */
     public static final int LAST_HOUR = 17;
 
+    /** Asking an owner whether it lacks all keys of a restored page. */
+    public static final int ABSENCE_REQUESTS = 17;
+
     /** The error on which a node stops. */
     public static final int LAST_WORDS = 17;
 

@@ -6,6 +6,7 @@ import static dev.gramme.protocol.codec.Lane.TRANSFERS;
 import static dev.gramme.protocol.codec.MessageType.SMALL_BYTES;
 import static dev.gramme.protocol.codec.MessageType.row;
 
+import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.IndexReply;
@@ -196,6 +197,10 @@ final class MessageTypes {
                 .codec(RepairCodec::writeIntactReply, RepairCodec::readIntactReply),
         row(76, WitnessRequest.class, Formats.WITNESSES, TRANSFERS)
                 .codec(RepairCodec::writeWitnessRequest, RepairCodec::readWitnessRequest),
+        row(91, Message.AbsenceRequest.class, Formats.ABSENCE_REQUESTS, BY_SIZE)
+                .codec(RepairCodec::writeAbsenceRequest, RepairCodec::readAbsenceRequest)
+                .withSize(m ->
+                        SMALL_BYTES + m.keys().stream().mapToInt(Key::sizeBytes).sum()),
 
         // Purges
         row(24, Message.Outdated.class, Formats.FENCES, BY_SIZE)

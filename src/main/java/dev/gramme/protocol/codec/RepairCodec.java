@@ -178,6 +178,14 @@ final class RepairCodec {
         return new WitnessRequest(FieldCodec.readId(in), FieldCodec.readPartition(in), in.int64("a ring"));
     }
 
+    static void writeAbsenceRequest(ByteWriter out, Message.AbsenceRequest m) {
+        FieldCodec.writeKeys(out.varint(m.id()).count(m.partition()), m.keys());
+    }
+
+    static Message.AbsenceRequest readAbsenceRequest(ByteReader in) {
+        return new Message.AbsenceRequest(FieldCodec.readId(in), FieldCodec.readPartition(in), FieldCodec.readKeys(in));
+    }
+
     static List<Integer> readNumbers(ByteReader in) {
         return in.list("nodes", 1, () -> in.count("node", MAX_NODE));
     }

@@ -2,6 +2,7 @@ package dev.gramme.protocol.dataplane;
 
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.backup.restore.AbsenceCheck;
 import dev.gramme.protocol.changes.Notices;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
@@ -50,6 +51,7 @@ final class DataMessageHandler {
     private final PartitionHandoffs handoffs;
     private final Exchanges exchanges;
     private final CopyWitness witness;
+    private final AbsenceCheck absenceCheck;
     private final TombstonePurge purge;
     private final IndexUpkeep indexes;
     private final Notices notices;
@@ -65,6 +67,7 @@ final class DataMessageHandler {
             PartitionHandoffs handoffs,
             Exchanges exchanges,
             CopyWitness witness,
+            AbsenceCheck absenceCheck,
             TombstonePurge purge,
             IndexUpkeep indexes,
             Notices notices,
@@ -78,6 +81,7 @@ final class DataMessageHandler {
         this.handoffs = handoffs;
         this.exchanges = exchanges;
         this.witness = witness;
+        this.absenceCheck = absenceCheck;
         this.purge = purge;
         this.indexes = indexes;
         this.notices = notices;
@@ -122,6 +126,7 @@ final class DataMessageHandler {
             case IntactRequest request -> exchanges.initiator().lossCheck().answer(from, request, context);
             case Message.TransferRequest request -> handoffs.transferSource().handle(from, request, context);
             case WitnessRequest request -> witness.handle(from, request, context);
+            case Message.AbsenceRequest request -> absenceCheck.answer(from, request, context);
             case BulkRequest request -> handoffs.bulkSource().handle(from, request, context);
             case PurgeRequest request -> purge.handle(from, request, context);
             case IndexRequest request -> indexes.asked(from, request, context);

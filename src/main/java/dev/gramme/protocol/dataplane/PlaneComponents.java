@@ -9,6 +9,7 @@ import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.backup.BackupReader;
+import dev.gramme.protocol.backup.restore.AbsenceCheck;
 import dev.gramme.protocol.backup.restore.RestoreOperation;
 import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
 import dev.gramme.protocol.bulk.BulkCopies;
@@ -203,7 +204,8 @@ final class PlaneComponents {
         BackgroundBudget backupBudget = budgets.of(BackgroundWork.BACKUP);
         this.backupReader =
                 new BackupReader(self, store, merkleTrees, hints, incompletePartitions, purge, snapshot, backupBudget);
-        this.restoreOperation = new RestoreOperation(replica, coordinator);
+        AbsenceCheck absenceCheck = new AbsenceCheck(self, replica, requests);
+        this.restoreOperation = new RestoreOperation(replica, coordinator, absenceCheck);
         this.explainOperation = new ExplainOperation(self, replica, requests);
 
         // The outbox and its consumers.
@@ -236,6 +238,7 @@ final class PlaneComponents {
                 partitionHandoffs,
                 exchanges,
                 witness,
+                absenceCheck,
                 purge,
                 indexes,
                 notices,

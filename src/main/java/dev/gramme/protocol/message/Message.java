@@ -76,6 +76,7 @@ public sealed interface Message
                     IntactRequest,
                     BulkRequest,
                     WitnessRequest,
+                    AbsenceRequest,
                     RepairRequest,
                     PurgeRequest,
                     CoordinatePage,
@@ -328,6 +329,16 @@ public sealed interface Message
             implements TransferRequest {
         public PullPartition {
             knownLeaves = List.copyOf(knownLeaves);
+        }
+    }
+
+    /**
+     * Asks an owner whether it knows nothing of these keys, which a restore is about to write. The answer is a
+     * {@link ReplicaPutReply}: {@code OK} for yes, and any other status for no. Since wire format 17.
+     */
+    record AbsenceRequest(long id, int partition, List<Key> keys) implements PartitionRequest {
+        public AbsenceRequest {
+            keys = List.copyOf(keys);
         }
     }
 

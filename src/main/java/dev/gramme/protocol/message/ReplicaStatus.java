@@ -41,6 +41,9 @@ public enum ReplicaStatus {
     /** An exchange must wait for the Merkle tree. */
     public static final ReplicaStatus BUILDING_TREE = OVERLOADED;
 
+    /** An owner does not confirm that the keys of a {@link Message.AbsenceRequest} are absent. */
+    public static final ReplicaStatus MAY_HAVE_KEYS = OVERLOADED;
+
     /** The sender of a plain get or put has not heard that the bucket is strong. */
     public static final ReplicaStatus BUCKET_IS_STRONG = OVERLOADED;
 

@@ -203,7 +203,10 @@ final class RandomMessages {
                         number(), status(), random.nextBoolean(), List.of(number(), number()), PurgeFence.of(fence()));
             case 18 -> new RepairRequest.LeafKeys(number(), count() % 64, number(), List.of(7), keyOrNone(), count());
             case 19 -> new TreeReply.LeafDigests(number(), status(), List.of(leaf(), leaf()));
-            case 20 -> new RepairRequest.RepairStates(number(), count() % 64, number(), List.of(key(), key()));
+            case 20 ->
+                random.nextBoolean()
+                        ? new RepairRequest.RepairStates(number(), count() % 64, number(), List.of(key(), key()))
+                        : new Message.AbsenceRequest(number(), count() % 64, List.of(key(), key()));
             case 21 -> new Message.Outdated(number(), count() % 64, PurgeFence.of(number()), PurgeFence.of(number()));
             case 22 -> new PurgeRequest.Ask(number(), count() % 64, number(), leaf().entries());
             case 23 ->

@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * strong bucket goes to its proposer, like a client's write, and is restored when its owners have agreed. Only if all
  * of them run an older version, which knows no such command, is its state merged too.
  *
- * <p>Other keys are read before they are merged, and left as they are if they have {@link ReusedDots}.
+ * <p>Other keys are read before they are merged, and left as they are if they have {@link ReusedDots}. The reads are
+ * not needed for keys that are new to all owners ({@link AbsenceCheck}).
  *
  * <p>A backup is refused if its fence is older than a purge here, because it could bring deleted values back.
  */
@@ -58,6 +59,9 @@ public final class RestoreOperation {
     /** No further key is begun while the states in flight have this size. */
     private static final int MAX_BYTES_IN_FLIGHT = 1 << 20;
 
+    /** The keys of a page that spans more partitions are read one by one, which takes hardly more messages. */
+    private static final int MAX_ABSENCE_CHECKS = 8;
+
     /** One request. It is answered when all its parts have ended, or at the first failure. */
     private static final class Page {
         final RestoreOptions options;
@@ -66,7 +70,8 @@ public final class RestoreOperation {
         /** The states to merge in one write, once no key is {@link #unread}. */
         final SortedMap<Key, Message.KeyState> merged = new TreeMap<>();
 
-        int unread;
+        /** Starts at 1, as {@link #openParts} does. */
+        int unread = 1;
         /** Starts at 1 for the request itself, so that it is not answered before all its parts have begun. */
         int openParts = 1;
 
@@ -97,6 +102,7 @@ public final class RestoreOperation {
     private final Replica replica;
     private final BackupRestore backupRestore;
     private final Coordinator coordinator;
+    private final AbsenceCheck absenceCheck;
     /** Bounded by the limit on the memory for request bodies. */
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
@@ -104,10 +110,11 @@ public final class RestoreOperation {
     private int inFlight;
     private long bytesInFlight;
 
-    public RestoreOperation(Replica replica, Coordinator coordinator) {
+    public RestoreOperation(Replica replica, Coordinator coordinator, AbsenceCheck absenceCheck) {
         this.replica = replica;
         this.backupRestore = replica.backupRestore();
         this.coordinator = coordinator;
+        this.absenceCheck = absenceCheck;
     }
 
     public void restore(
@@ -126,7 +133,7 @@ public final class RestoreOperation {
             RestoreOutcome refusal = refusal(keyStates, page.options.fence(), context);
             if (refusal == null) {
                 storeTransactions(page, sent, context);
-                store(page, keyStates, context.cluster());
+                store(page, keyStates, context);
             } else {
                 page.partEnded(refusal);
             }
@@ -166,18 +173,44 @@ public final class RestoreOperation {
         return new RestoreOutcome(null, true, detail);
     }
 
-    private void store(Page page, List<Message.KeyState> keyStates, ClusterState cluster) {
+    private void store(Page page, List<Message.KeyState> keyStates, EventContext context) {
+        ClusterState cluster = context.cluster();
+        SortedMap<Integer, List<Message.KeyState>> unread = new TreeMap<>();
         for (Message.KeyState each : keyStates) {
             if (cluster.policy(each.key()) != ConflictPolicy.STRONG) {
                 page.unread++;
-                enqueue(page, each, Step.READ_BEFORE_MERGE);
+                unread.computeIfAbsent(cluster.partitionOf(each.key()), first -> new ArrayList<>())
+                        .add(each);
             } else if (!hasProposer(each.key(), cluster)) {
                 page.merged.put(each.key(), each);
             } else if (isWritten(each)) {
                 enqueue(page, each, Step.PROPOSE);
             }
         }
-        if (page.unread == 0) {
+        unread.forEach((partition, states) -> {
+            if (unread.size() > MAX_ABSENCE_CHECKS) {
+                readUnlessAbsent(page, states, false);
+            } else {
+                List<Key> keys = states.stream().map(Message.KeyState::key).toList();
+                absenceCheck.ask(partition, keys, context, areAbsent -> readUnlessAbsent(page, states, areAbsent));
+            }
+        });
+        readEnded(page);
+    }
+
+    private void readUnlessAbsent(Page page, List<Message.KeyState> keyStates, boolean areAbsent) {
+        for (Message.KeyState each : keyStates) {
+            if (areAbsent) {
+                page.merged.put(each.key(), each);
+                readEnded(page);
+            } else {
+                enqueue(page, each, Step.READ_BEFORE_MERGE);
+            }
+        }
+    }
+
+    private void readEnded(Page page) {
+        if (--page.unread == 0) {
             readyToMerge.add(page);
         }
     }
@@ -190,9 +223,7 @@ public final class RestoreOperation {
         if (!ReusedDots.areIn(present, keyState.state())) {
             page.merged.put(keyState.key(), keyState);
         }
-        if (--page.unread == 0) {
-            readyToMerge.add(page);
-        }
+        readEnded(page);
         return RestoreOutcome.RESTORED;
     }
 

@@ -78,6 +78,7 @@ final class EventKeys {
         return switch (message) {
             case Message.StatesPage page ->
                 page.entries().stream().map(Message.KeyState::key).toList();
+            case Message.AbsenceRequest request -> request.keys();
             case PurgeRequest.Commit commit ->
                 commit.keys().stream().map(KeyDigest::key).toList();
             case IndexRequest request -> IndexUpkeep.keysReadBy(request, cluster);
