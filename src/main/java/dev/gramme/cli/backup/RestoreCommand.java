@@ -46,7 +46,7 @@ import picocli.CommandLine.Option;
             "Restore a backup into a running cluster.",
             "The cluster may be the original one or another, with any number of nodes. First all files of the backup"
                     + " are checked, and its buckets and tables are compared with the cluster's. Values written since"
-                    + " the backup are kept, and listed. At the end all values are read back. To continue an interrupted restore,"
+                    + " the backup are kept, and listed. At the end all values are verified. To continue an interrupted restore,"
                     + " run the same command again; repeating a restore changes nothing."
         },
         exitCodeList = {

@@ -10,6 +10,7 @@ import dev.gramme.protocol.backup.sources.MergedCatalogue;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.BucketDescription;
+import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import java.net.URLEncoder;

@@ -5,6 +5,7 @@ import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.ClusterSetup;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.Members;
+import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import java.net.http.HttpRequest;

@@ -14,6 +14,7 @@ import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.Workers;
 import dev.gramme.tools.backup.chain.DataFiles;
+import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Location;
 import dev.gramme.tools.rest.RestClient;

@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.backup.sources.BackupSources;
 import dev.gramme.protocol.backup.sources.MemberReport;
+import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RingMembers;

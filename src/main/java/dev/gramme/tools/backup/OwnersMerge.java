@@ -5,7 +5,9 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.tools.backup.BackupSource.UnavailableException;
+import dev.gramme.tools.backup.source.BackupSource;
+import dev.gramme.tools.backup.source.PageCursor;
+import dev.gramme.tools.backup.source.UnavailableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +29,7 @@ final class OwnersMerge {
     }
 
     /** @param cursor null for a hint */
-    private record Head(Message.KeyState keyState, BackupSource.@Nullable Cursor cursor) {}
+    private record Head(Message.KeyState keyState, @Nullable PageCursor cursor) {}
 
     private final List<BackupSource> owners;
     private final List<Message.KeyState> hints = new ArrayList<>();
@@ -45,7 +47,7 @@ final class OwnersMerge {
     }
 
     /** Merges the owners' answers to a request, and the hints that pass its filter. */
-    void read(KeyFilter filter, Function<BackupSource, BackupSource.Cursor> request, Copies receiver)
+    void read(KeyFilter filter, Function<BackupSource, PageCursor> request, Copies receiver)
             throws UnavailableException, IOException {
         Queue<Head> heads = new PriorityQueue<>(
                 Comparator.comparing((Head head) -> head.keyState().key(), filter.order()));
@@ -78,7 +80,7 @@ final class OwnersMerge {
         return new Message.KeyState(copies.getFirst().key(), StateDigest.of(state), state);
     }
 
-    private void advance(BackupSource.@Nullable Cursor cursor, Queue<Head> heads) throws UnavailableException {
+    private void advance(@Nullable PageCursor cursor, Queue<Head> heads) throws UnavailableException {
         if (cursor != null) {
             lastAsked = cursor.source();
             if (cursor.next() instanceof Message.KeyState keyState) {

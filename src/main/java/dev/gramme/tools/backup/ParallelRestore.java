@@ -8,6 +8,7 @@ import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.Workers;
+import dev.gramme.tools.backup.chain.Chain;
 import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,6 +49,8 @@ final class ParallelRestore {
     private long keysBefore;
 
     private PartitionChoice choice = new PartitionChoice.All();
+    /** Null to send every state. */
+    private @Nullable OwnerLeaves owners;
 
     /** @param progress null to send all files, and to save no progress */
     ParallelRestore(
@@ -93,6 +96,11 @@ final class ParallelRestore {
         return this;
     }
 
+    /** Leaves out the states that these owners verify by their Merkle leaves. */
+    void skipVerified(OwnerLeaves verifying) {
+        owners = verifying;
+    }
+
     /** Runs the restore, and returns the error that stopped it, or null. */
     @Nullable
     String run(int concurrency, Runnable show) throws InterruptedException {
@@ -127,11 +135,16 @@ final class ParallelRestore {
 
     private void send(BackupManifest.File file) throws IOException {
         LongAdder wanted = new LongAdder();
-        backup.read(file, (page, read) -> {
+        Chain.Pages pages = (page, read) -> {
             route(file, page, read);
             wanted.add(page.keyStates().size());
-        });
-        // The states of other buckets count as progress too.
+        };
+        if (owners instanceof OwnerLeaves verifying && OwnerLeaves.isWorthwhile(file)) {
+            backup.readLeaves(file, leaves -> verifying.compare(file.partition(), leaves), pages);
+        } else {
+            backup.read(file, pages);
+        }
+        // The states of other buckets and of verified leaves count as progress too.
         keyCount.add(file.keysInAll() - wanted.sum());
         // The writes of committed transactions that had not reached their keys when the backup was made. Each gets its
         // own page, because together they may be too large for one.

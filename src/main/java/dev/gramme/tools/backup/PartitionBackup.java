@@ -12,8 +12,10 @@ import dev.gramme.protocol.backup.chain.StateIndex;
 import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.tools.backup.BackupSource.UnavailableException;
 import dev.gramme.tools.backup.chain.ChainWriter;
+import dev.gramme.tools.backup.chain.IndexMemory;
+import dev.gramme.tools.backup.source.BackupSource;
+import dev.gramme.tools.backup.source.UnavailableException;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.DamageException;
 import java.io.IOException;
@@ -231,14 +233,21 @@ final class PartitionBackup {
         if (base.chain().links().stream().anyMatch(link -> link.liveBytes() > LARGE_CHAIN_BYTES) && !tryPermit()) {
             return null;
         }
+        try (IndexMemory memory = new IndexMemory()) {
+            return extend(base, hints, memory);
+        }
+    }
+
+    private @Nullable Result extend(PreviousBackup.Base base, SortedMap<Key, VersionSet> hints, IndexMemory memory)
+            throws IOException {
         StateIndex index;
         try {
-            index = base.chain().index(bucket -> true);
+            index = base.chain().index(bucket -> true, memory);
         } catch (DamageException e) {
-            return extend(previous.afterDamage(e), hints);
+            return extend(previous.afterDamage(e), hints, memory);
         }
         if (!base.chain().repaired().isEmpty()) {
-            return extend(previous.afterDamage(base.chain().repaired().getFirst()), hints);
+            return extend(previous.afterDamage(base.chain().repaired().getFirst()), hints, memory);
         }
         PartitionChanges changes = new PartitionChanges(
                 partition, partitions, index, sources(read.ownersToRead()), sources(read.copies()), hints.keySet());

@@ -7,8 +7,9 @@ import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.backup.chain.Increment;
 import dev.gramme.protocol.backup.chain.StateIndex;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.tools.backup.BackupSource.UnavailableException;
 import dev.gramme.tools.backup.chain.ChainWriter;
+import dev.gramme.tools.backup.source.BackupSource;
+import dev.gramme.tools.backup.source.UnavailableException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -95,7 +96,7 @@ final class PartitionChanges {
                 return true;
             });
         }
-        return increment.finish(leaves, merges);
+        return increment.finish(leaves, merges, writer::addIndex);
     }
 
     /** Returns the filters that together cover all keys that may have changed. */

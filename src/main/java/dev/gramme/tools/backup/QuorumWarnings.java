@@ -13,8 +13,7 @@ import java.util.Set;
 
 /**
  * Warns the operator if a restore into a cluster with another N may give a bucket unsuitable values of R and W. For
- * example, an explicit R = W = 2 overlaps with N = 3, but not with N = 5. {@link RestoreRun} prints the warnings before
- * it writes anything.
+ * example, an explicit R = W = 2 overlaps with N = 3, but not with N = 5.
  */
 final class QuorumWarnings {
     private QuorumWarnings() {}

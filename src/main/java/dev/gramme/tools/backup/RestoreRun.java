@@ -5,25 +5,19 @@ import dev.gramme.api.backup.RestoreResult;
 import dev.gramme.api.backup.RestoredKeys;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.text.Printable;
-import dev.gramme.model.text.Units;
-import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.PartitionChoice;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
-import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.backup.restore.UnverifiedLeaves;
 import dev.gramme.tools.ProgressLine;
-import dev.gramme.tools.rest.BucketProbe;
 import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,19 +27,17 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Compare the backup's buckets and tables with the cluster's ({@link RestorePlan}), and stop if they conflict.
  *   <li>Stop if the backup could bring back values whose tombstones the cluster has purged since, or restore only
- *       the lost partitions ({@link PartitionChoice}).
+ *       the lost partitions ({@link AgeCheck}).
  *   <li>Set the properties of the buckets, and send the states that an interrupted run has not sent yet.
  *   <li>Wait until all hints are delivered, so that every owner has the states.
- *   <li>Read the states back, and report the keys that have kept another value ({@link KeptKeys}).
+ *   <li>Compare the owners' Merkle leaves with the backup's ({@link OwnerLeaves}). Read the states back where they
+ *       differ, and report the keys that have kept another value ({@link KeptKeys}).
  *   <li>Start the change streams, and restore the access keys, which lets the applications in.
  * </ol>
  *
  * <p>The node that receives a state passes it on to its owners, usually as hints.
  */
 public final class RestoreRun {
-    /** {@link #hasEarlierKeys} gives up after this many keys that the cluster does not know. */
-    private static final int MAX_UNKNOWN = 3;
-
     /**
      * The flags of the command.
      *
@@ -121,10 +113,10 @@ public final class RestoreRun {
             throw new FailedException(
                     scope.newName() + " exists already, so nothing was restored. Give --as a new name");
         }
-        RestoreProgress progress = loadProgress();
+        RestoreProgress progress = new Resumption(restClient, backup, plan).loadProgress(target, scope);
         // Also null if this is the first restore, which the call then records.
         Instant firstRestore = isInPlace ? null : firstRestore(mark);
-        Function<BackupManifest.File, PurgeFence> fences = fences(firstRestore);
+        AgeCheck age = new AgeCheck(settings, manifest, target, plan, isInPlace, firstRestore);
         ParallelRestore writes = new ParallelRestore(
                 backup,
                 target,
@@ -132,15 +124,20 @@ public final class RestoreRun {
                 progress,
                 kept,
                 settings.giveUp(),
-                file -> new RestoreOptions(fences.apply(file), !isInPlace, /* isCheck= */ false));
-        PartitionChoice choice = choosePartitions(writes.outdated(), firstRestore, progress.files() > 0);
-        warnings().forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
+                file -> new RestoreOptions(age.fence(file), !isInPlace, /* isCheck= */ false));
+        PartitionChoice choice = age.choosePartitions(writes.outdated(), progress.files() > 0);
+        boolean leavesOutAccessKeys = accessKeys == null
+                && !isInPlace
+                && scope.part().isEmpty()
+                && manifest.content().accessKeys() != null;
+        RestoreWarnings.of(backup, plan, target, leavesOutAccessKeys)
+                .forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
         for (BucketProperties change : plan.changes()) {
             target.set(change, isCopy || contents.declares(change.bucket()), settings.giveUp());
         }
         String failure = write(writes.limitTo(choice), progress);
         if (failure == null) {
-            failure = readBack(choice, fences);
+            failure = readBack(choice, age);
         }
         if (failure != null) {
             throw new FailedException(failure);
@@ -169,41 +166,6 @@ public final class RestoreRun {
                         restoredKeys,
                         onlyLost),
                 keptKeys);
-    }
-
-    private PartitionChoice choosePartitions(List<Integer> outdated, @Nullable Instant firstRestore, boolean begun)
-            throws FailedException {
-        List<Integer> lost = settings.onlyLost() || !outdated.isEmpty() ? lostPartitions() : List.of();
-        if (settings.onlyLost() && lost.isEmpty()) {
-            throw new FailedException("no partition of the backup is lost in cluster " + target.cluster()
-                    + ", so nothing was restored. Check that with 'gramme accept-loss', or restore without --lost");
-        }
-        PartitionChoice choice = PartitionChoice.of(outdated, lost, settings.onlyLost());
-        if (choice instanceof PartitionChoice.Outdated refused) {
-            throw new FailedException(describeOutdated(refused.partitions(), firstRestore, begun)
-                    + (lost.isEmpty() ? "" : ". With --lost, that affects only the lost partitions"));
-        }
-        if (!settings.onlyLost() && !outdated.isEmpty()) {
-            System.err.println("gramme: warning: restoring only the lost partitions, because the backup could bring"
-                    + " deleted values back to the others");
-        }
-        return choice;
-    }
-
-    private List<Integer> lostPartitions() throws FailedException {
-        String obstacle = "the cluster has another number of partitions than the backup, or a table was created again";
-        try {
-            if (manifest.partitions() == target.partitions() && !plan.movesKeys()) {
-                return target.lostPartitions();
-            }
-        } catch (RestClient.RequestFailedException e) {
-            System.err.println("gramme: warning: can't find out whether partitions are lost: " + e.getMessage());
-            obstacle = "a member has not reported its losses";
-        }
-        if (settings.onlyLost()) {
-            throw new FailedException("--lost can't be used, because " + obstacle + ". Nothing was restored");
-        }
-        return List.of();
     }
 
     private boolean hasRestoredAll(@Nullable RestoredKeys keys) {
@@ -272,22 +234,6 @@ public final class RestoreRun {
         return manifest.cluster() + ", " + manifest.name() + ", " + scope.part() + " as " + newBucket;
     }
 
-    /** Finds out which files an interrupted restore has sent already. */
-    private RestoreProgress loadProgress() throws IOException {
-        // The plan's detours are the buckets that it renames or skips. If they differ, all files must be sent again.
-        String destination = target.identity() + scope.part() + (plan.detours().isEmpty() ? "" : plan.detours());
-        RestoreProgress progress =
-                new RestoreProgress(backup.workDirectory(), manifest, destination, target.ringVersion());
-        if (progress.files() > 0 && !hasEarlierKeys(progress)) {
-            // The progress belongs to a different cluster with the same name.
-            progress.forget();
-        }
-        if (progress.files() > 0) {
-            System.err.println("continuing after " + Units.count(progress.files(), "file"));
-        }
-        return progress;
-    }
-
     /** Sends the states, and waits until all their owners have them. Returns the error message, or null. */
     private @Nullable String write(ParallelRestore writes, RestoreProgress progress)
             throws IOException, InterruptedException {
@@ -309,8 +255,7 @@ public final class RestoreRun {
      * Lets the nodes read the states back. Then it plans again, to check that each bucket would still go where it was
      * sent: a table gets another bucket each time that it is created. Returns the error message, or null.
      */
-    private @Nullable String readBack(PartitionChoice choice, Function<BackupManifest.File, PurgeFence> fences)
-            throws InterruptedException {
+    private @Nullable String readBack(PartitionChoice choice, AgeCheck age) throws InterruptedException {
         String failure = null;
         if (target.receivers().canReadBack()) {
             ParallelRestore reads = new ParallelRestore(
@@ -320,7 +265,11 @@ public final class RestoreRun {
                     /* progress= */ null,
                     kept,
                     settings.giveUp(),
-                    file -> new RestoreOptions(fences.apply(file), !isInPlace, /* isCheck= */ true));
+                    file -> new RestoreOptions(age.fence(file), !isInPlace, /* isCheck= */ true));
+            if (UnverifiedLeaves.areComparable(plan, manifest.partitions(), target.partitions())
+                    && manifest.files().stream().anyMatch(OwnerLeaves::isWorthwhile)) {
+                reads.skipVerified(new OwnerLeaves(target));
+            }
             failure = reads.limitTo(choice)
                     .run(settings.concurrency(), () -> line.show("reading back: " + reads.progress()));
             line.end("reading back: " + reads.progress());
@@ -330,71 +279,6 @@ public final class RestoreRun {
             failure = "a table was deleted or created during the restore";
         }
         return failure == null ? null : failure + "\nRun the same command again";
-    }
-
-    private List<String> warnings() {
-        List<String> warnings = new ArrayList<>(plan.notes());
-        warnings.addAll(QuorumWarnings.of(backup.buckets(), plan, target));
-        if (!settings.accessKeys()
-                && !isInPlace
-                && scope.part().isEmpty()
-                && manifest.content().accessKeys() != null) {
-            warnings.add("the backup's access keys are restored only with --access-keys");
-        }
-        if (plan.hasStrongKeys() && target.mayMergeStrongKeys()) {
-            warnings.add(
-                    "if all owners of a strong key run an older version, and the key already has a value, the older of"
-                            + " its two values may win");
-        }
-        if (!target.receivers().canReadBack()) {
-            warnings.add("the members run an older version, which can't read the restored values back");
-        } else if (!target.receivers().reportKeptKeys()) {
-            warnings.add("the members run an older version, which can't list the keys that keep their values");
-        }
-        if (plan.hasTransactions()
-                && (!target.receivers().reportKeptKeys() || target.receivers().olderMembers() > 0)) {
-            warnings.add(
-                    "members with an older version can't restore the outcomes of transactions, so a retry may act twice."
-                            + " Upgrade them, and restore again");
-        }
-        return warnings;
-    }
-
-    /**
-     * Whether the cluster has what the interrupted restore sent, judging by one key from each of a few files. Only keys
-     * with live values are probed, because tombstones and expired values may have been purged since.
-     */
-    private boolean hasEarlierKeys(RestoreProgress progress) throws IOException {
-        long nowMillis = System.currentTimeMillis();
-        int unknown = 0;
-        for (BackupManifest.File file : manifest.files()) {
-            if (progress.isDone(file.file())
-                    && unknown < MAX_UNKNOWN
-                    && firstKeyWithValue(file, nowMillis) instanceof Key key) {
-                if (BucketProbe.knowsKey(restClient, key.bucket(), key.fullName(), /* otherwise= */ false)) {
-                    return true;
-                }
-                unknown++;
-            }
-        }
-        // No probed key was found. If there was none to probe, the saved progress is trusted.
-        return unknown == 0;
-    }
-
-    /**
-     * Returns the first client key with a live value that the plan restores from this file, under its restored name.
-     */
-    private @Nullable Key firstKeyWithValue(BackupManifest.File file, long nowMillis) throws IOException {
-        List<Key> found = new ArrayList<>();
-        backup.read(
-                file,
-                (page, bytes) -> plan.route(page.keyStates(), manifest.partitions()).stream()
-                        .filter(keyState -> BackupContents.isOfClient(keyState.key()))
-                        .filter(keyState ->
-                                !keyState.state().unexpired(nowMillis).values().isEmpty())
-                        .limit(found.isEmpty() ? 1 : 0)
-                        .forEach(keyState -> found.add(keyState.key())));
-        return found.isEmpty() ? null : found.getFirst();
     }
 
     public static RestoreResult result(
@@ -423,44 +307,11 @@ public final class RestoreRun {
                 /* damagedBackups= */ List.of());
     }
 
-    /**
-     * Returns the fence of each file ({@link PurgeFences}). Nodes refuse a file whose fence is too low, and never one
-     * with {@code HIGHEST}. The manifest calls a fence {@code stamp}.
-     *
-     * @param firstRestore when the target first received a backup of the same cluster; null if never
-     */
-    private Function<BackupManifest.File, PurgeFence> fences(@Nullable Instant firstRestore) {
-        if (settings.returnDeleted()) {
-            return file -> PurgeFence.HIGHEST;
-        }
-        if (isInPlace) {
-            return file -> PurgeFence.of(file.stamp());
-        }
-        // Deletes in the backup's own cluster do not matter here. But this cluster may have deleted values that an
-        // earlier restore brought in.
-        PurgeFence fence = firstRestore == null ? PurgeFence.HIGHEST : FirstRestoreMark.fence(firstRestore);
-        return file -> fence;
-    }
-
     private String describeDifferences() {
         String differences = plan.differences().stream()
                 .map(difference -> "\n- " + Printable.of(difference))
                 .collect(Collectors.joining());
         return "backup " + manifest.name() + " does not fit cluster " + target.cluster() + ", so nothing was restored:"
                 + differences;
-    }
-
-    private String describeOutdated(List<Integer> partitions, @Nullable Instant firstRestore, boolean begun) {
-        String since = isInPlace
-                ? "backup " + manifest.name() + " was made"
-                : "backups of cluster " + manifest.cluster() + " were first restored into it (" + firstRestore + ")";
-        String alternative = isInPlace
-                ? "Restore a newer backup, or this one into another cluster, or one bucket with --as"
-                : "Restore it into a new cluster, or with --as under a new name";
-        return "cluster " + target.cluster() + " has purged tombstones since " + since
-                + ", or is about to (partitions: " + partitions.size() + ", the first is " + partitions.getFirst()
-                + "). The backup may contain values that were deleted since, so " + (begun ? "nothing more" : "nothing")
-                + " was restored.\n" + alternative
-                + ". To restore it anyway, add --return-deleted; deleted values may then reappear";
     }
 }

@@ -170,6 +170,10 @@ public final class RestoreTarget implements RestorePlan.Target {
         return List.copyOf(lost);
     }
 
+    List<RestClient> eachNode() {
+        return eachNode;
+    }
+
     Receivers receivers() {
         return receivers;
     }

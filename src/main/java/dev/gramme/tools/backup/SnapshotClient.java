@@ -7,6 +7,7 @@ import dev.gramme.protocol.backup.snapshot.SnapshotAttempt;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.tools.RepeatingTask;
+import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import java.net.http.HttpRequest;

@@ -10,10 +10,13 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.backup.chain.StateIndex;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.StateKind;
+import dev.gramme.protocol.backup.restore.UnverifiedLeaves;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.Workers;
 import dev.gramme.tools.backup.chain.BlockReader;
 import dev.gramme.tools.backup.chain.Chain;
+import dev.gramme.tools.backup.chain.IndexMemory;
+import dev.gramme.tools.backup.chain.PageLeaves;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.DamageException;
 import java.io.Closeable;
@@ -25,6 +28,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** One backup in an archive, opened for reading. It needs no cluster. */
@@ -32,6 +36,7 @@ public final class StoredBackup {
     private final Archive archive;
     private final Manifest manifest;
     private final BlockReader blocks;
+    private final PageLeaves pageLeaves = new PageLeaves();
     /** The findings of {@link #verify}, by partition. Later reads accept these losses, and no others. */
     private final SortedMap<Integer, RestoreResult.Lost> losses = Collections.synchronizedSortedMap(new TreeMap<>());
     /** The buckets that were verified, and that a restore reads. */
@@ -186,7 +191,26 @@ public final class StoredBackup {
         read(file, wanted, pages);
     }
 
+    /**
+     * As {@link #read}, but may leave out the states of the other leaves.
+     *
+     * @param choice gets the partition's Merkle leaves in this backup
+     */
+    void readLeaves(BackupManifest.File file, Function<long[], UnverifiedLeaves> choice, Chain.Pages pages)
+            throws IOException {
+        read(file, wanted, choice, pages);
+    }
+
     private void read(BackupManifest.File file, Predicate<String> buckets, Chain.Pages pages) throws IOException {
+        read(file, buckets, leaves -> UnverifiedLeaves.all(manifest.partitions()), pages);
+    }
+
+    private void read(
+            BackupManifest.File file,
+            Predicate<String> buckets,
+            Function<long[], UnverifiedLeaves> choice,
+            Chain.Pages pages)
+            throws IOException {
         RestoreResult.Lost known = losses.get(file.partition());
         if (known != null && known.whole()) {
             return;
@@ -195,12 +219,15 @@ public final class StoredBackup {
             BackupFile.read(archive, file, manifest.partitions(), buckets, pages);
             return;
         }
-        Chain chain = Chain.open(blocks, file);
-        StateIndex index = chain.index(buckets);
-        List<DamageException> damage = chain.read(index, buckets, manifest.partitions(), pages);
-        RestoreResult.Lost lost = Verification.lossOf(file, index, damage);
-        if (lost.records() > (known == null ? 0 : known.records())) {
-            throw damage.isEmpty() ? new IOException(lost.causes().getFirst()) : damage.getFirst();
+        try (IndexMemory memory = new IndexMemory()) {
+            Chain chain = Chain.open(blocks, file);
+            StateIndex index = chain.index(buckets, memory);
+            UnverifiedLeaves chosen = choice.apply(index.leaves());
+            List<DamageException> damage = chain.read(index, buckets, manifest.partitions(), pageLeaves, chosen, pages);
+            RestoreResult.Lost lost = Verification.lossOf(file, index, chosen, damage);
+            if (lost.records() > (known == null ? 0 : known.records())) {
+                throw damage.isEmpty() ? new IOException(lost.causes().getFirst()) : damage.getFirst();
+            }
         }
     }
 }

@@ -6,11 +6,13 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.protocol.backup.chain.StateIndex;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.StateKind;
+import dev.gramme.protocol.backup.restore.UnverifiedLeaves;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.backup.chain.BlockReader;
 import dev.gramme.tools.backup.chain.Chain;
 import dev.gramme.tools.backup.chain.DataFiles;
+import dev.gramme.tools.backup.chain.IndexMemory;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.DamageException;
 import java.io.IOException;
@@ -56,7 +58,9 @@ final class Verification {
     Optional<RestoreResult.Lost> run(BackupManifest.File file, Depth depth) throws IOException {
         try {
             if (file.chain() != null) {
-                return checkChain(file, depth);
+                try (IndexMemory memory = new IndexMemory()) {
+                    return checkChain(file, depth, memory);
+                }
             }
             BackupFile.read(archive, file, partitions, buckets, this::add);
             Manifest.namesIn(file).forEach(blocks.marks()::remove);
@@ -72,9 +76,10 @@ final class Verification {
         }
     }
 
-    private Optional<RestoreResult.Lost> checkChain(BackupManifest.File file, Depth depth) throws IOException {
+    private Optional<RestoreResult.Lost> checkChain(BackupManifest.File file, Depth depth, IndexMemory memory)
+            throws IOException {
         Chain chain = Chain.open(blocks, file);
-        StateIndex index = chain.index(buckets);
+        StateIndex index = chain.index(buckets, memory);
         if (depth == Depth.WHOLE_FILES && !Long.toHexString(index.root()).equals(file.root())) {
             throw new DamageException(
                     archive.location().describe(DataFiles.FOLDER + file.file()),
@@ -95,7 +100,7 @@ final class Verification {
         }
         List<DamageException> damage = new ArrayList<>(chain.repaired());
         damage.addAll(chain.read(index, buckets, partitions, this::add));
-        RestoreResult.Lost lost = lossOf(file, index, damage);
+        RestoreResult.Lost lost = lossOf(file, index, UnverifiedLeaves.all(partitions), damage);
         if (!lost.causes().isEmpty()) {
             return Optional.of(lost);
         }
@@ -111,10 +116,15 @@ final class Verification {
         }
     }
 
-    /** Counts the states that a read of all pages has left open in the index. */
-    static RestoreResult.Lost lossOf(BackupManifest.File file, StateIndex index, List<DamageException> damage) {
+    /** Counts the states that a read of these leaves has left open in the index. */
+    static RestoreResult.Lost lossOf(
+            BackupManifest.File file, StateIndex index, UnverifiedLeaves read, List<DamageException> damage) {
         Map<String, Long> byBucket = new TreeMap<>();
-        index.forEachOpen(entry -> byBucket.merge(entry.kind().bucket(), 1L, Long::sum));
+        index.forEachOpen(entry -> {
+            if (read.hasAnyIn(entry.leaf(), entry.leaf())) {
+                byBucket.merge(entry.kind().bucket(), 1L, Long::sum);
+            }
+        });
         List<String> causes = damage.isEmpty() && !byBucket.isEmpty()
                 ? List.of("the chain of " + file.file() + " lacks states that its index lists")
                 : damage.stream().map(ErrorText::describe).distinct().toList();

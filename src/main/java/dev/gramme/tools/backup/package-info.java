@@ -17,7 +17,7 @@
  * siblings and tombstones, so a restore is a merge and can be repeated safely.
  *
  * <p>A backup goes from {@code BackupCommand} through {@link BackupRun} and {@link ParallelBackup} to one
- * {@link PartitionBackup} for each partition, which reads from the nodes ({@link BackupSource}). A restore goes from
+ * {@link PartitionBackup} for each partition, which reads from the nodes ({@code BackupSource}). A restore goes from
  * {@code RestoreCommand} through {@link RestoreRun} to {@link ParallelRestore}, which sends the pages of a
  * {@link StoredBackup} to the {@link RestoreTarget}.
  *

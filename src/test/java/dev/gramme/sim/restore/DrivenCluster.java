@@ -13,6 +13,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.backup.CopyState;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -136,6 +137,24 @@ final class DrivenCluster {
                 .forEach(record -> states.merge(record.key(), record.state(), VersionSet::mergeAndRemember));
         return states.entrySet().stream()
                 .map(each -> new Message.KeyState(each.getKey(), 0, each.getValue()))
+                .toList();
+    }
+
+    /** Returns the Merkle leaves of the owners that send them from an intact copy. */
+    List<long[]> leaves(int partition) {
+        List<BackupReply> replies = new ArrayList<>();
+        List<NodeId> owners = cluster.rings().settled().owners(partition);
+        for (NodeId owner : owners) {
+            if (cluster.node(owner).process() instanceof NodeProcess process) {
+                process.backUp(partition, BackupSection.LEAVES, null, replies::add);
+            }
+        }
+        for (int i = 0; i < 100 && replies.size() < owners.size(); i++) {
+            pass.accept(10);
+        }
+        return replies.stream()
+                .filter(reply -> !reply.leaves().isEmpty() && reply.copy() == CopyState.INTACT)
+                .map(reply -> reply.leaves().stream().mapToLong(Long::longValue).toArray())
                 .toList();
     }
 

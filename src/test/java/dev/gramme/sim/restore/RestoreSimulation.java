@@ -18,11 +18,14 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.KnownBuckets;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.backup.restore.RestorePlan;
+import dev.gramme.protocol.backup.restore.UnverifiedLeaves;
+import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
@@ -32,6 +35,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +88,7 @@ final class RestoreSimulation {
     private final List<String> findings = new ArrayList<>();
     private boolean isTableDeleted;
     private int requests;
+    private int verifiedByLeaves;
 
     private RestoreSimulation(long seed, Flaw flaw) {
         this.dice = new Randomness(seed);
@@ -104,6 +109,13 @@ final class RestoreSimulation {
         return simulation.findings.stream()
                 .map(finding -> "seed " + seed + ": " + finding)
                 .toList();
+    }
+
+    /** Whether the seed verifies some key by its Merkle leaf alone. */
+    static boolean verifiesByLeaves(long seed) {
+        RestoreSimulation simulation = new RestoreSimulation(seed, Flaw.NONE);
+        simulation.runPhases();
+        return simulation.verifiedByLeaves > 0;
     }
 
     private void pass(long millis) {
@@ -232,12 +244,44 @@ final class RestoreSimulation {
         target.cluster.network().conditions(calm);
         target.settle();
         if (flaw == Flaw.NONE || flaw == Flaw.LOSES_RECORDS) {
-            records.stream()
+            unverified(plan, records).stream()
                     .map(record -> target.restore(new RestoreOptions(PurgeFence.HIGHEST, isForeign, true), record))
                     .filter(outcome -> !outcome.isRestored())
                     .map(RestoreOutcome::detail)
                     .forEach(findings::add);
         }
+    }
+
+    /** Returns the records that the owners' Merkle leaves don't verify. The others must have the same versions. */
+    private List<Message.KeyState> unverified(RestorePlan plan, List<Message.KeyState> records) {
+        int partitions = target.cluster.partitions();
+        if (!UnverifiedLeaves.areComparable(plan, source.cluster.partitions(), partitions)) {
+            return records;
+        }
+        List<Message.KeyState> unverified = new ArrayList<>();
+        SortedMap<Integer, List<Message.KeyState>> byPartition = records.stream()
+                .collect(Collectors.groupingBy(
+                        record -> target.cluster.partitionOf(record.key()), TreeMap::new, Collectors.toList()));
+        byPartition.forEach((partition, states) -> {
+            long[] backedUp = new long[MerkleTree.LEAVES];
+            states.forEach(each -> backedUp[MerkleTree.leafOf(each.key().token(), partitions)] +=
+                    MerkleTree.entryHash(each.key().token(), StateDigest.of(each.state())));
+            int replicas = target.cluster.scenario().replicas();
+            unverified.addAll(UnverifiedLeaves.of(backedUp, target.leaves(partition), replicas, partitions)
+                    .select(states));
+        });
+        for (Message.KeyState each : records) {
+            if (!unverified.contains(each)) {
+                verifiedByLeaves++;
+                if (!target.cluster
+                        .mergedState(each.key())
+                        .siblings()
+                        .equals(each.state().siblings())) {
+                    findings.add("the leaves verify " + each.key() + ", which has another state");
+                }
+            }
+        }
+        return unverified;
     }
 
     private void send(Message.KeyState record) {

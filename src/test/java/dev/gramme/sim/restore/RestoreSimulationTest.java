@@ -25,6 +25,12 @@ class RestoreSimulationTest {
                 .isEmpty();
     }
 
+    @Test
+    void some_keys_are_verified_by_their_leaves() {
+        assertThat(LongStream.rangeClosed(1, MAX_SEEDS_FOR_A_FLAW).anyMatch(RestoreSimulation::verifiesByLeaves))
+                .isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource({
         "MERGES_STRONG_KEYS, its latest write was",

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.backup.chain.ChainPolicy;
 import dev.gramme.tools.backup.chain.BlockReader;
 import dev.gramme.tools.backup.chain.Chain;
+import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.MemoryLocation;
 import java.io.Closeable;

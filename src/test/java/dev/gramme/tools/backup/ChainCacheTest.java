@@ -8,6 +8,7 @@ import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.MemoryLocation;
 import java.io.IOException;
+import java.nio.LongBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -55,7 +56,7 @@ class ChainCacheTest {
     void the_requests_do_not_grow_with_the_chain_and_a_damaged_cache_is_replaced() throws IOException {
         for (int i = 0; i < 2; i++) {
             store.reads.reset();
-            continued(Duration.ZERO).index(bucket -> true);
+            continued(Duration.ZERO).index(bucket -> true, LongBuffer::allocate);
             assertThat(store.reads.sum()).isLessThanOrEqualTo(ChainCache.MAX_MISSES);
 
             store.flip(ChainCache.FOLDER + "p0000", 100);

@@ -73,6 +73,9 @@ final class FakeBackupNode implements AutoCloseable {
     /** Whether it supports the parameter {@code only}, as version 0.6 does. */
     volatile boolean hasFilters = true;
 
+    /** The newest format of pages that it reports. From 4 on, it reads restored states back. */
+    volatile int format;
+
     volatile String id = "n1";
     volatile List<String> ringMembers = List.of("n1");
     volatile CopyState copy = CopyState.INTACT;
@@ -248,6 +251,7 @@ final class FakeBackupNode implements AutoCloseable {
         return Reply.json("{\"cluster\":\"" + cluster + "\",\"clusterId\":\"" + clusterId + "\",\"filters\":"
                 + hasFilters + ",\"timeMillis\":" + clock.millis() + ",\"node\":\"" + id + "\",\"partitions\":"
                 + trees.size()
+                + ",\"format\":" + format
                 + ",\"replicas\":1,\"ringVersion\":1,\"roots\":true,\"leaves\":true,\"pages\":" + (pagesTogether > 0)
                 + ",\"hints\":" + hints.size() + ",\"owns\":" + owned + ",\"buckets\":[" + buckets
                 + "],\"stamps\":{" + stamps + "},\"partitionRoots\":["

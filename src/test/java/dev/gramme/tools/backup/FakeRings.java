@@ -9,6 +9,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.backup.sources.BackupSources;
 import dev.gramme.protocol.backup.sources.MemberReport;
+import dev.gramme.tools.backup.source.BackupSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

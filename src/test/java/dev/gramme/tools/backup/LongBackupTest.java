@@ -18,6 +18,10 @@ import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.tools.backup.source.BackupSource;
+import dev.gramme.tools.backup.source.HintPresence;
+import dev.gramme.tools.backup.source.RetryingPages;
+import dev.gramme.tools.backup.source.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,7 +139,7 @@ class LongBackupTest {
     void hints_stored_after_the_backup_began_are_included() throws Exception {
         List<BackupSource> sources = sources();
         second.hintedKeys.add("kept for another node");
-        nanos += BackupSource.HINTS_RECHECK_NANOS;
+        nanos += HintPresence.RECHECK_NANOS;
         assertThat(read(sources).isEmpty()).isTrue();
         assertThat(records()).isEqualTo(1);
     }
@@ -144,14 +148,14 @@ class LongBackupTest {
     void a_node_that_does_not_answer_is_asked_about_hints_once_a_minute() {
         BackupSource source = sources().getFirst();
         first.server.answering(Reply.problem(503, "overloaded", ""));
-        nanos += BackupSource.HINTS_RECHECK_NANOS;
+        nanos += HintPresence.RECHECK_NANOS;
         assertThat(source.mayHaveHints()).isTrue();
         int asked = first.server.asked.size();
         assertThat(source.mayHaveHints()).isTrue();
         assertThat(first.server.asked).hasSize(asked);
 
         first.server.answering(first::answer);
-        nanos += BackupSource.HINTS_RECHECK_NANOS;
+        nanos += HintPresence.RECHECK_NANOS;
         assertThat(source.mayHaveHints()).isFalse();
     }
 
@@ -159,13 +163,13 @@ class LongBackupTest {
     void partitions_do_not_wait_one_after_the_other_for_a_node_that_does_not_answer() throws Exception {
         BackupSource source = sources().getFirst();
         first.server.answering(Reply.lost());
-        assertThatThrownBy(() -> source.hints(0, null)).isInstanceOf(BackupSource.UnavailableException.class);
+        assertThatThrownBy(() -> source.hints(0, null)).isInstanceOf(UnavailableException.class);
         int asked = first.server.asked.size();
-        assertThatThrownBy(() -> source.hints(1, null)).isInstanceOf(BackupSource.UnavailableException.class);
+        assertThatThrownBy(() -> source.hints(1, null)).isInstanceOf(UnavailableException.class);
         assertThat(first.server.asked).hasSize(asked);
 
         first.server.answering(first::answer);
-        nanos += BackupSource.SILENCE_NANOS;
+        nanos += RetryingPages.SILENCE_NANOS;
         assertThat(source.hints(0, null).isLast()).isTrue();
     }
 

@@ -9,8 +9,12 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.CopyState;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.tools.backup.chain.BlockReader;
+import dev.gramme.tools.backup.chain.Chain;
+import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.location.Directory;
 import java.io.IOException;
+import java.nio.LongBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -18,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,6 +39,7 @@ class PartitionBackupTest {
     private FakeBackupNode second;
     private FakeBackupNode third;
     private boolean hasFailed;
+    private @Nullable PreviousBackup previous;
     private long maxHintBytes = Long.MAX_VALUE;
     private PurgeFence fence = PurgeFence.NONE;
 
@@ -61,7 +67,7 @@ class PartitionBackupTest {
                 0,
                 1,
                 Archives.in(directory),
-                new PreviousBackup(Archives.in(directory), List.of(), Instant.EPOCH),
+                previous == null ? new PreviousBackup(Archives.in(directory), List.of(), Instant.EPOCH) : previous,
                 FakeRings.survey(members),
                 copies,
                 maxHintBytes,
@@ -103,6 +109,27 @@ class PartitionBackupTest {
         second.isIncomplete = true;
         assertThat(backUp(new Semaphore(1)).file().records()).isEqualTo(2);
         assertThat(fence.value()).as("nothing is missing").isEqualTo(FakeBackupNode.DATE_FENCE.value());
+    }
+
+    @Test
+    void a_purged_key_leaves_the_index_even_if_the_first_owner_restarts_during_the_read() throws IOException {
+        previous = new PreviousBackup(Archives.in(directory), List.of(), Instant.EPOCH);
+        backUp(new Semaphore(1));
+        for (FakeBackupNode owner : List.of(first, second, third)) {
+            owner.forget("a");
+            owner.put("b");
+        }
+        first.override = asked -> {
+            first.copy = asked.uri().contains("part=states") ? CopyState.UNCHECKED : first.copy;
+            return null;
+        };
+        Chain chain = Chain.open(
+                new BlockReader(Archives.in(directory)),
+                backUp(new Semaphore(1)).file());
+
+        assertThat(chain.names()).hasSize(2);
+        assertThat(chain.index(bucket -> true, LongBuffer::allocate).stateCount())
+                .isOne();
     }
 
     @Test

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /** An object store in memory. It counts bytes, and its writer can be killed. */
 public final class MemoryLocation implements Location {
@@ -33,6 +34,8 @@ public final class MemoryLocation implements Location {
     public final AtomicInteger changesLeft = new AtomicInteger(Integer.MAX_VALUE);
 
     public volatile InstantSource clock = InstantSource.system();
+    /** Only a restore needs one. */
+    public volatile @Nullable Path workDirectory;
     /** Runs once, before the next delete. */
     volatile RepeatingTask.Task beforeDelete = () -> {};
 
@@ -143,7 +146,7 @@ public final class MemoryLocation implements Location {
 
     @Override
     public Path workDirectory() {
-        throw new UnsupportedOperationException();
+        return Objects.requireNonNull(workDirectory);
     }
 
     @Override

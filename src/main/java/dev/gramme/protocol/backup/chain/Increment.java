@@ -1,5 +1,6 @@
 package dev.gramme.protocol.backup.chain;
 
+import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.backup.restore.StateKind;
 import dev.gramme.protocol.message.Message;
 import java.util.BitSet;
@@ -7,26 +8,33 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Computes the next file of a chain. The backup shows it every key in the leaves that may have changed, with its
  * digests or its state. A state of these leaves that does not turn up was overwritten or purged, and is removed.
  */
 public final class Increment {
-    /**
-     * The numbers describe the whole chain, including the new file.
-     *
-     * @param changes in the order of buckets; empty if nothing has changed
-     */
-    public record Result(List<IndexChanges> changes, ChainPolicy.Link link, long states, long values, long root) {}
+    /** The numbers describe the whole chain, including the new file. */
+    public record Result(ChainPolicy.Link link, long states, long values, long root) {}
+
+    /** The changes to the index are handed out in pieces of this size, so that none grows with the partition. */
+    public static final int PIECE_BYTES = 1 << 20;
+
+    /** The average size of an encoded change. */
+    private static final int CHANGE_BYTES = 10;
 
     private final StateIndex before;
-    private final StateIndex added = new StateIndex();
+    private final StateIndex added;
     private final int partitions;
 
-    /** @param before can be used for another attempt, unless this one is {@linkplain #finish finished} */
+    private final Map<StateKind, IndexChanges> piece = new LinkedHashMap<>();
+    private int changesInPiece;
+
+    /** @param before only its ticks change, so it can be used for another attempt afterwards */
     public Increment(StateIndex before, int partitions) {
         this.before = before;
+        this.added = before.another();
         this.partitions = partitions;
         before.clearTicks();
     }
@@ -52,24 +60,65 @@ public final class Increment {
         before.clearTicks();
     }
 
-    /** @param leaves those whose keys were all shown; empty for the whole partition */
-    public Result finish(BitSet leaves, int merges) {
-        Map<StateKind, IndexChanges> changes = new LinkedHashMap<>();
+    /**
+     * @param leaves those whose keys were all shown; empty for the whole partition
+     * @param pieces receives the changes to the index, each piece in the order of buckets
+     */
+    public Result finish(BitSet leaves, int merges, Consumer<List<IndexChanges>> pieces) {
+        Totals totals = new Totals(before);
         before.forEachOpen(gone -> {
             if (leaves.isEmpty() || leaves.get(gone.leaf())) {
-                changes.computeIfAbsent(gone.kind(), IndexChanges::new).remove(gone);
-                before.remove(gone.leaf(), gone.hash());
+                changesOf(gone.kind(), pieces).remove(gone);
+                totals.add(gone, -1);
             }
         });
-        added.forEachOpen(entry ->
-                changes.computeIfAbsent(entry.kind(), IndexChanges::new).add(entry));
+        added.forEachOpen(entry -> {
+            changesOf(entry.kind(), pieces).add(entry);
+            totals.add(entry, 1);
+        });
+        endPiece(pieces);
         return new Result(
-                changes.values().stream()
-                        .sorted(Comparator.comparing(IndexChanges::bucket))
-                        .toList(),
-                new ChainPolicy.Link(merges, added.bytes(), before.bytes() + added.bytes()),
-                before.stateCount() + added.stateCount(),
-                before.valueCount() + added.valueCount(),
-                before.rootWith(added));
+                new ChainPolicy.Link(merges, added.bytes(), totals.bytes),
+                totals.states,
+                totals.values,
+                totals.tree.root());
+    }
+
+    private IndexChanges changesOf(StateKind kind, Consumer<List<IndexChanges>> pieces) {
+        if (changesInPiece == PIECE_BYTES / CHANGE_BYTES) {
+            endPiece(pieces);
+        }
+        changesInPiece++;
+        return piece.computeIfAbsent(kind, IndexChanges::new);
+    }
+
+    private void endPiece(Consumer<List<IndexChanges>> pieces) {
+        pieces.accept(piece.values().stream()
+                .sorted(Comparator.comparing(IndexChanges::bucket))
+                .toList());
+        piece.clear();
+        changesInPiece = 0;
+    }
+
+    /** The sums over the chain's current states. */
+    private static final class Totals {
+        final MerkleTree tree;
+        long states;
+        long values;
+        long bytes;
+
+        Totals(StateIndex index) {
+            tree = new MerkleTree(index.leaves());
+            states = index.stateCount();
+            values = index.valueCount();
+            bytes = index.bytes();
+        }
+
+        void add(StateIndex.Entry entry, int sign) {
+            tree.add(entry.leaf(), sign * entry.hash());
+            states += sign;
+            values += entry.kind().hasValue() ? sign : 0;
+            bytes += (long) sign * entry.bytes();
+        }
     }
 }

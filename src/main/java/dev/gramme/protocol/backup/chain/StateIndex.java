@@ -5,18 +5,19 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.backup.restore.StateKind;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.message.Message;
+import java.nio.LongBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
  * The current states of a chain, without their keys and values. A state can be <em>ticked off</em> when it is found: by
- * a backup at the owners, or by a restore in a file. It takes about 20 bytes of heap for each state. Not thread-safe.
+ * a backup at the owners, or by a restore in a file. Each state takes about 20 bytes of its {@link Memory}.
+ * Not thread-safe.
  */
 public final class StateIndex {
     /** @param bytes the size of the key and its state */
@@ -30,33 +31,63 @@ public final class StateIndex {
         }
     }
 
-    private static final long TICKED = Long.MIN_VALUE;
-    private static final long[] NONE = {};
+    /** Provides the room for the entries, which may lie outside the heap. Nothing is given back. */
+    public interface Memory {
+        LongBuffer allocate(int longs);
+    }
 
-    /** For each leaf, its hashes in ascending order. */
-    private final long[][] hashes = new long[MerkleTree.LEAVES][];
-    /** For each hash, the tick (1 bit), the number of its kind (31) and its size (32). */
-    private final long[][] details = new long[MerkleTree.LEAVES][];
+    private static final long TICKED = Long.MIN_VALUE;
+    /** An entry is its hash, and a detail with the tick (1 bit), the number of its kind (31) and its size (32). */
+    private static final int ENTRY_LONGS = 2;
+
+    private final Memory memory;
+    /** For each leaf, its entries in ascending order of their hashes. */
+    private final LongBuffer[] entries = new LongBuffer[MerkleTree.LEAVES];
 
     private final int[] sizes = new int[MerkleTree.LEAVES];
     private final MerkleTree tree = new MerkleTree();
     private final List<StateKind> kinds = new ArrayList<>();
     private final Map<StateKind, Integer> kindNumbers = new LinkedHashMap<>();
+    private int lastKind;
     private long stateCount;
     private long valueCount;
     private long bytes;
 
-    public StateIndex() {
-        Arrays.fill(hashes, NONE);
-        Arrays.fill(details, NONE);
+    public StateIndex(Memory memory) {
+        this.memory = memory;
+        Arrays.fill(entries, LongBuffer.allocate(0));
+    }
+
+    /** Returns an empty index in the same memory. */
+    StateIndex another() {
+        return new StateIndex(memory);
     }
 
     private static long hashOf(Message.KeyState keyState) {
         return MerkleTree.entryHash(keyState.key().token(), keyState.digest());
     }
 
+    /** Returns what {@link Arrays#binarySearch} would. */
     private int find(int leaf, long hash) {
-        return Arrays.binarySearch(hashes[leaf], 0, sizes[leaf], hash);
+        int low = 0;
+        for (int high = sizes[leaf] - 1; low <= high; ) {
+            int middle = (low + high) >>> 1;
+            long found = entries[leaf].get(ENTRY_LONGS * middle);
+            if (found == hash) {
+                return middle;
+            }
+            low = found < hash ? middle + 1 : low;
+            high = found < hash ? high : middle - 1;
+        }
+        return -low - 1;
+    }
+
+    private long detail(int leaf, int at) {
+        return entries[leaf].get(ENTRY_LONGS * at + 1);
+    }
+
+    private void setDetail(int leaf, int at, long detail) {
+        entries[leaf].put(ENTRY_LONGS * at + 1, detail);
     }
 
     /** @throws MalformedException if the state is there already */
@@ -66,20 +97,36 @@ public final class StateIndex {
         if (at < 0) {
             throw new MalformedException("a state is added twice");
         }
-        if (kindNumbers.putIfAbsent(entry.kind, kinds.size()) == null) {
-            kinds.add(entry.kind);
-        }
-        long kind = Objects.requireNonNull(kindNumbers.get(entry.kind));
-        hashes[leaf] = inserted(hashes[leaf], sizes[leaf], at, entry.hash);
-        details[leaf] = inserted(details[leaf], sizes[leaf], at, kind << Integer.SIZE | entry.bytes);
+        makeRoom(leaf);
+        move(leaf, at, at + 1, sizes[leaf] - at);
+        entries[leaf].put(ENTRY_LONGS * at, entry.hash);
+        setDetail(leaf, at, (long) numberOf(entry.kind) << Integer.SIZE | entry.bytes);
         count(entry, 1);
     }
 
-    private static long[] inserted(long[] array, int size, int at, long value) {
-        long[] larger = size < array.length ? array : Arrays.copyOf(array, size + size / 4 + 2);
-        System.arraycopy(larger, at, larger, at + 1, size - at);
-        larger[at] = value;
-        return larger;
+    private int numberOf(StateKind kind) {
+        if (kinds.isEmpty() || !kinds.get(lastKind).equals(kind)) {
+            lastKind = kindNumbers.computeIfAbsent(kind, first -> kinds.size());
+            if (lastKind == kinds.size()) {
+                kinds.add(kind);
+            }
+        }
+        return lastKind;
+    }
+
+    /** Leaves are of similar size, and are mostly filled one after the other. So few of them have to grow. */
+    private void makeRoom(int leaf) {
+        LongBuffer full = entries[leaf];
+        int size = sizes[leaf];
+        if (full.capacity() == ENTRY_LONGS * size) {
+            int before = leaf == 0 ? 0 : sizes[leaf - 1];
+            entries[leaf] = memory.allocate(ENTRY_LONGS * (Math.max(size + size / 2, before + before / 4) + 1))
+                    .put(0, full, 0, full.capacity());
+        }
+    }
+
+    private void move(int leaf, int from, int to, int count) {
+        entries[leaf].put(ENTRY_LONGS * to, entries[leaf], ENTRY_LONGS * from, ENTRY_LONGS * count);
     }
 
     /** @throws MalformedException if there is no such state */
@@ -89,8 +136,7 @@ public final class StateIndex {
             throw new MalformedException("a state is removed that no earlier file has");
         }
         count(entry(leaf, at), -1);
-        System.arraycopy(hashes[leaf], at + 1, hashes[leaf], at, sizes[leaf] - at);
-        System.arraycopy(details[leaf], at + 1, details[leaf], at, sizes[leaf] - at);
+        move(leaf, at + 1, at, sizes[leaf] - at);
     }
 
     private void count(Entry entry, int sign) {
@@ -102,8 +148,9 @@ public final class StateIndex {
     }
 
     private Entry entry(int leaf, int at) {
-        long detail = details[leaf][at] & ~TICKED;
-        return new Entry(leaf, hashes[leaf][at], kinds.get((int) (detail >>> Integer.SIZE)), (int) detail);
+        long detail = detail(leaf, at) & ~TICKED;
+        return new Entry(
+                leaf, entries[leaf].get(ENTRY_LONGS * at), kinds.get((int) (detail >>> Integer.SIZE)), (int) detail);
     }
 
     /** Looks only at the key and the digest. */
@@ -115,24 +162,26 @@ public final class StateIndex {
     public boolean tickOff(Message.KeyState keyState, int partitions) {
         int leaf = MerkleTree.leafOf(keyState.key().token(), partitions);
         int at = find(leaf, hashOf(keyState));
-        if (at < 0 || (details[leaf][at] & TICKED) != 0) {
+        if (at < 0 || (detail(leaf, at) & TICKED) != 0) {
             return false;
         }
-        details[leaf][at] |= TICKED;
+        setDetail(leaf, at, detail(leaf, at) | TICKED);
         return true;
     }
 
     void clearTicks() {
-        for (long[] ofLeaf : details) {
-            Arrays.setAll(ofLeaf, at -> ofLeaf[at] & ~TICKED);
+        for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
+            for (int at = 0; at < sizes[leaf]; at++) {
+                setDetail(leaf, at, detail(leaf, at) & ~TICKED);
+            }
         }
     }
 
-    /** Visits the states that are not ticked off, leaf by leaf. The visitor may remove the one that it is given. */
+    /** Visits the states that are not ticked off, leaf by leaf. */
     public void forEachOpen(Consumer<Entry> visitor) {
         for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
-            for (int at = sizes[leaf] - 1; at >= 0; at--) {
-                if ((details[leaf][at] & TICKED) == 0) {
+            for (int at = 0; at < sizes[leaf]; at++) {
+                if ((detail(leaf, at) & TICKED) == 0) {
                     visitor.accept(entry(leaf, at));
                 }
             }
@@ -148,11 +197,11 @@ public final class StateIndex {
         return differing;
     }
 
-    /** Returns the root of the Merkle tree over the states of both indexes. */
-    long rootWith(StateIndex other) {
+    /** Returns the leaves of the Merkle tree over the states. */
+    public long[] leaves() {
         long[] leaves = new long[MerkleTree.LEAVES];
-        Arrays.setAll(leaves, leaf -> tree.leaf(leaf) + other.tree.leaf(leaf));
-        return new MerkleTree(leaves).root();
+        Arrays.setAll(leaves, tree::leaf);
+        return leaves;
     }
 
     public long root() {

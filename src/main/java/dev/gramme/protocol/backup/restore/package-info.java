@@ -5,7 +5,8 @@
  *
  * <p>The nodes do the rest, page by page: {@code RestoreOperation} stores the states and reads them back, and
  * {@code strong.RestoredVersions} decides between a strong key and its version in the backup. {@link KeptValue} reports
- * a key that ends with another value.
+ * a key that ends with another value. In an empty cluster, {@link AbsenceCheck} saves the read before each write, and
+ * {@link UnverifiedLeaves} the one after it.
  */
 @NullMarked
 package dev.gramme.protocol.backup.restore;

@@ -16,12 +16,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /** Reads blocks, and verifies their checksums. It marks each file that it finds damaged. Thread-safe. */
 public final class BlockReader implements Closeable {
     /** Adjacent blocks are fetched together, up to this size. */
     private static final int REQUEST_BYTES = 2 << 20;
+
+    /** Version 0.6 wrote a bucket's whole index as one block. Decoding such a block takes five times its size. */
+    private static final int LARGE_BLOCK_BYTES = 4 << 20;
 
     /** Receives the stored bytes of an intact block. */
     interface Receiver {
@@ -36,21 +40,24 @@ public final class BlockReader implements Closeable {
     private final Archive archive;
     private final DamageMarks marks;
     private final Map<String, Bytes> copies;
+    private final ReentrantLock readingLargeBlock;
     private final DownloadCache cache = new DownloadCache();
 
     public BlockReader(Archive archive) throws IOException {
-        this(archive, new DamageMarks(archive.location()), Map.of());
+        this(archive, new DamageMarks(archive.location()), Map.of(), new ReentrantLock());
     }
 
-    private BlockReader(Archive archive, DamageMarks marks, Map<String, Bytes> copies) {
+    private BlockReader(
+            Archive archive, DamageMarks marks, Map<String, Bytes> copies, ReentrantLock readingLargeBlock) {
         this.archive = archive;
         this.marks = marks;
         this.copies = copies;
+        this.readingLargeBlock = readingLargeBlock;
     }
 
     /** Returns a reader whose {@link #readWithParity} prefers the blocks of a {@link ChainCache}, by their places. */
     BlockReader withCopies(Map<String, Bytes> byPlace) {
-        return new BlockReader(archive, marks, byPlace);
+        return new BlockReader(archive, marks, byPlace, readingLargeBlock);
     }
 
     public DamageMarks marks() {
@@ -81,6 +88,18 @@ public final class BlockReader implements Closeable {
      * @throws DamageException if one is beyond repair
      */
     List<DamageException> readWithParity(List<Block> blocks, Receiver receiver) throws IOException {
+        if (blocks.stream().allMatch(block -> block.size() < LARGE_BLOCK_BYTES)) {
+            return readAndRepair(blocks, receiver);
+        }
+        readingLargeBlock.lock();
+        try {
+            return readAndRepair(blocks, receiver);
+        } finally {
+            readingLargeBlock.unlock();
+        }
+    }
+
+    private List<DamageException> readAndRepair(List<Block> blocks, Receiver receiver) throws IOException {
         List<DamageException> repaired = new ArrayList<>();
         Repair byParity = (block, stored, error) -> {
             marks.add(block.file());

@@ -6,6 +6,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.backup.chain.ChainPolicy;
 import dev.gramme.protocol.backup.chain.IndexChanges;
 import dev.gramme.protocol.backup.chain.StateIndex;
+import dev.gramme.protocol.backup.restore.UnverifiedLeaves;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.backup.chain.TableOfContents.Block;
@@ -96,8 +97,8 @@ public final class Chain {
      *
      * @throws DamageException if a part of it is beyond repair. Then nothing tells which states are current
      */
-    public StateIndex index(Predicate<String> buckets) throws IOException {
-        StateIndex index = new StateIndex();
+    public StateIndex index(Predicate<String> buckets, StateIndex.Memory memory) throws IOException {
+        StateIndex index = new StateIndex(memory);
         for (TableOfContents file : files) {
             repaired.addAll(blocks.readWithParity(
                     TableOfContents.blocksOf(file.index(), buckets),
@@ -142,13 +143,34 @@ public final class Chain {
      */
     public List<DamageException> read(StateIndex index, Predicate<String> buckets, int partitions, Pages pages)
             throws IOException {
+        return read(index, buckets, partitions, new PageLeaves(), UnverifiedLeaves.all(partitions), pages);
+    }
+
+    /**
+     * As above, for the {@code wanted} leaves only. It skips the pages that are known to lie outside them.
+     *
+     * @param known learns the leaves of the pages that are read
+     */
+    public List<DamageException> read(
+            StateIndex index,
+            Predicate<String> buckets,
+            int partitions,
+            PageLeaves known,
+            UnverifiedLeaves wanted,
+            Pages pages)
+            throws IOException {
         List<DamageException> damage = new ArrayList<>();
         PageBuffer rest = new PageBuffer();
         for (TableOfContents file : files) {
-            damage.addAll(blocks.read(TableOfContents.blocksOf(file.pages(), buckets), (block, stored) -> {
+            PageLeaves.OfFile leaves = known.of(file);
+            List<Block> needed = TableOfContents.blocksOf(file.pages(), buckets).stream()
+                    .filter(block -> leaves.mayOverlap(block, wanted))
+                    .toList();
+            damage.addAll(blocks.read(needed, (block, stored) -> {
                 byte[] bytes = blocks.unpack(block, stored);
                 BackupPage page = BackupPage.decode(bytes);
-                List<Message.KeyState> current = page.keyStates().stream()
+                leaves.learn(block, page, partitions);
+                List<Message.KeyState> current = wanted.select(page.keyStates()).stream()
                         .filter(each -> index.tickOff(each, partitions))
                         .toList();
                 if (current.size() == page.keyStates().size() && bytes.length >= PageBuffer.PAGE_BYTES / 4) {

@@ -11,6 +11,7 @@ import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Upload;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,6 +32,9 @@ public final class ChainWriter implements Closeable {
     private final SortedMap<String, PageBuffer> buffers = new TreeMap<>();
     private final List<TableOfContents.Part> pages = new ArrayList<>();
     private final List<TableOfContents.Part> index = new ArrayList<>();
+    /** The changes to the index that wait for others to share a block with. */
+    private final List<IndexChanges> small = new ArrayList<>();
+
     private long bufferedBytes;
     private long storedBytes;
 
@@ -100,21 +104,32 @@ public final class ChainWriter implements Closeable {
         return block;
     }
 
+    /**
+     * Adds a piece of the changes to the index, after the last state.
+     *
+     * @throws UncheckedIOException if the file can't be written
+     */
+    public void addIndex(List<IndexChanges> piece) {
+        try {
+            flush();
+            for (IndexChanges changes : piece) {
+                if (changes.sizeBytes() >= SMALL_BYTES) {
+                    writeIndex(List.of(changes));
+                } else {
+                    small.add(changes);
+                }
+                if (small.stream().mapToInt(IndexChanges::sizeBytes).sum() >= SMALL_BYTES) {
+                    writeIndex(small);
+                    small.clear();
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Completes the file, and returns the manifest's entry for the longer chain, still without a fence. */
     public BackupManifest.File finish(Increment.Result result) throws IOException {
-        flush();
-        List<IndexChanges> small = new ArrayList<>();
-        for (IndexChanges changes : result.changes()) {
-            if (changes.sizeBytes() >= SMALL_BYTES) {
-                writeIndex(List.of(changes));
-            } else {
-                small.add(changes);
-            }
-            if (small.stream().mapToInt(IndexChanges::sizeBytes).sum() >= SMALL_BYTES) {
-                writeIndex(small);
-                small.clear();
-            }
-        }
         Block contents = writeWithParity(
                 TableOfContents.encode(before.head(), result.link(), pages, index, IndexChanges.encode(small))
                         .array());

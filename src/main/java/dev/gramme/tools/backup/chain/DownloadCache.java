@@ -13,12 +13,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps downloaded blocks in a temporary file, because a restore reads each three times: to verify it, to send it, and
- * to check the result. The blocks stay encrypted, and take at most a quarter of the free space. Without room, they are
- * simply downloaded again. Thread-safe.
+ * Keeps downloaded blocks in a temporary file, because a restore reads each up to three times: to verify it, to send
+ * it, and to read it back. The blocks stay encrypted, and take at most a quarter of the free space. Without room,
+ * they are simply downloaded again. Thread-safe.
  */
 final class DownloadCache implements Closeable {
     private static final int SHARE_OF_FREE_SPACE = 4;
+    /** Each takes about 150 bytes of heap. So many blocks hold 50 GB of states. */
+    private static final int MAX_BLOCKS = 200_000;
 
     private final Map<Block, Long> offsets = new HashMap<>();
     private @Nullable FileChannel file;
@@ -38,7 +40,10 @@ final class DownloadCache implements Closeable {
 
     synchronized void put(Block block, byte[] stored) {
         try {
-            if (file != null && !offsets.containsKey(block) && file.size() + stored.length <= maxBytes) {
+            if (file != null
+                    && offsets.size() < MAX_BLOCKS
+                    && !offsets.containsKey(block)
+                    && file.size() + stored.length <= maxBytes) {
                 long offset = file.size();
                 Channels.newOutputStream(file.position(offset)).write(stored);
                 offsets.put(block, offset);

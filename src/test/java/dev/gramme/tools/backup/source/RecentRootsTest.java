@@ -1,4 +1,4 @@
-package dev.gramme.tools.backup;
+package dev.gramme.tools.backup.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.gramme.tools.backup;
+package dev.gramme.tools.backup.source;
 
 import dev.gramme.protocol.backup.KeyFilter;
 import java.util.List;
