@@ -27,24 +27,26 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the {@linkplain Pass passes} of one data loop. Writes normally keep the entries up to date, but failures
- * may leave wrong ones. A partition needs a pass if an index is new or dropped, if its last pass was a day ago, if an
- * operator asks for a repair, or if its values were copied here in bulk, which updates no index.
+ * may leave wrong ones. A partition needs a pass if an index is new or dropped, if a {@linkplain RoutineChecks routine
+ * check} is due, if an operator asks for a repair, or if its values were copied here in bulk, which updates no index.
  *
  * <p>The scheduler checks one partition after the other, if this node is the first of its owners that is up. It does so
  * whenever the buckets or the members change, and at least every hour.
  */
 final class Passes {
-    static final long CHECK_AFTER_MILLIS = 24 * 3_600_000L;
-
     /** Entries may still arrive for an index that was just dropped. So the pauses between two checks begin short. */
     private static final int FIRST_PAUSE_MILLIS = 5_000;
 
-    private static final int MAX_PAUSE_MILLIS = 3_600_000;
+    static final int MAX_PAUSE_MILLIS = 3_600_000;
 
     /** The time until the next check if a partition still lacked data or could not be read. */
     private static final int RETRY_MILLIS = 2_000;
@@ -52,8 +54,8 @@ final class Passes {
     /** A pass mostly waits for other nodes, so several take turns. */
     private static final int MAX_AT_ONCE = 4;
 
-    /** The marks and the buckets of index entries in a partition. */
-    private record Stored(KeyPage marks, List<String> hiddenBuckets) {}
+    /** The marks in a partition, and the sizes of its buckets of index entries and of its indexed buckets. */
+    private record Stored(KeyPage marks, SortedMap<String, BucketPage.BucketSize> sizes) {}
 
     private final NodeId self;
     private final LoopPartitions loopPartitions;
@@ -61,6 +63,7 @@ final class Passes {
     private final IndexStore store;
     private final DeliveryQueue queue;
     private final EntryRequests requests;
+    private final RoutineChecks routine;
     private final ArrayDeque<Pass> running = new ArrayDeque<>();
     private final PolledPage<Stored> listing = new PolledPage<>(BackgroundWork.INDEXES);
 
@@ -94,6 +97,7 @@ final class Passes {
         this.store = store;
         this.queue = queue;
         this.requests = requests;
+        this.routine = new RoutineChecks(self, loopPartitions);
     }
 
     void checkAgain() {
@@ -192,15 +196,14 @@ final class Passes {
         try {
             KeyRange allMarks = marks().all(partition);
             long wallMillis = event.now().wallMillis();
-            Stored stored = listing.poll(partition, () -> stored(partition, allMarks, wallMillis), event);
+            List<BucketProperties> indexed = event.cluster().buckets().list(Catalogue.Kind.INDEXED);
+            Stored stored = listing.poll(partition, () -> stored(partition, allMarks, indexed, wallMillis), event);
             if (stored == null) {
                 return false;
             }
             List<Pass.Step> steps = new ArrayList<>();
-            event.cluster()
-                    .buckets()
-                    .list(Catalogue.Kind.INDEXED)
-                    .forEach(bucket -> addDue(bucket, partition, steps, event));
+            RoutineChecks.OfPartition checks = routine.of(indexed, stored.sizes, event);
+            indexed.forEach(bucket -> addDue(bucket, partition, checks, steps, event));
             addRemovals(stored, allMarks, steps, event);
             repairs.remove(partition);
             copiedInBulk.clear(partition);
@@ -217,7 +220,12 @@ final class Passes {
      * Adds the steps for those indexes of the bucket that need a pass. One scan of the values adds the entries of all
      * of them. Then each index that was built before has its entries checked for stale ones, and each gets a new mark.
      */
-    private void addDue(BucketProperties bucket, int partition, List<Pass.Step> steps, EventContext event) {
+    private void addDue(
+            BucketProperties bucket,
+            int partition,
+            RoutineChecks.OfPartition checks,
+            List<Pass.Step> steps,
+            EventContext event) {
         boolean isAsked = copiedInBulk.get(partition)
                 || repairs.getOrDefault(partition, name -> false).test(bucket.bucket());
         List<Index> due = new ArrayList<>();
@@ -230,7 +238,7 @@ final class Passes {
             boolean isBuilt = passed.isPresent() || index.isBuilt();
             long ageMillis =
                     event.now().wallMillis() - HybridLogicalClock.millis(Math.max(passed.time(), index.createdTime()));
-            if (isAsked || !isBuilt || ageMillis >= CHECK_AFTER_MILLIS) {
+            if (isAsked || !isBuilt || checks.begins(bucket, index, ageMillis)) {
                 due.add(index);
                 if (isBuilt) {
                     afterwards.add(new Pass.Doubts(entriesOf(hidden)));
@@ -249,30 +257,39 @@ final class Passes {
                 .anyMatch(mark -> Entries.isDropped(mark.name().sort().text(), event.cluster()))) {
             steps.add(new Pass.Removal(allMarks));
         }
-        for (String hidden : stored.hiddenBuckets) {
-            if (Entries.isDropped(hidden, event.cluster())) {
+        for (String hidden : stored.sizes.keySet()) {
+            if (Entries.isHidden(hidden) && Entries.isDropped(hidden, event.cluster())) {
                 steps.add(new Pass.Removal(entriesOf(hidden)));
             }
         }
     }
 
     /** Runs on any thread. */
-    private Stored stored(int partition, KeyRange allMarks, long wallMillis) {
-        List<String> hiddenBuckets = new ArrayList<>();
-        // Hidden buckets come before all others.
-        for (String after = ""; after.isEmpty() || Entries.isHidden(after); ) {
+    private Stored stored(int partition, KeyRange allMarks, List<BucketProperties> indexed, long wallMillis) {
+        NavigableSet<String> wanted = new TreeSet<>();
+        indexed.forEach(bucket -> wanted.add(bucket.bucket()));
+        SortedMap<String, BucketPage.BucketSize> sizes = new TreeMap<>();
+        for (String after = ""; after != null; ) {
             BucketPage page = store.buckets(partition, after);
-            for (BucketPage.BucketSize bucket : page.buckets()) {
-                after = bucket.bucket();
-                if (Entries.isHidden(after)) {
-                    hiddenBuckets.add(after);
-                }
-            }
-            if (page.complete()) {
-                break;
-            }
+            page.buckets().stream()
+                    .filter(size -> Entries.isHidden(size.bucket()) || wanted.contains(size.bucket()))
+                    .forEach(size -> sizes.put(size.bucket(), size));
+            after = page.complete() ? null : nextPage(page.buckets().getLast().bucket(), wanted);
         }
-        return new Stored(listAll(partition, allMarks, wallMillis), hiddenBuckets);
+        return new Stored(listAll(partition, allMarks, wallMillis), sizes);
+    }
+
+    /** Returns the name behind which to go on; null at the end. Hidden buckets come before all others. */
+    private static @Nullable String nextPage(String last, NavigableSet<String> wanted) {
+        if (Entries.isHidden(last)) {
+            return last;
+        }
+        String next = wanted.higher(last);
+        if (next == null) {
+            return null;
+        }
+        String shortlyBefore = next.substring(0, next.length() - 1);
+        return shortlyBefore.compareTo(last) > 0 ? shortlyBefore : last;
     }
 
     /** A store's page may end early, for example among the tombstones of earlier marks. */
