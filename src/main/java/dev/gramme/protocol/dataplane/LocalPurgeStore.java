@@ -289,6 +289,21 @@ final class LocalPurgeStore implements PurgeStore {
     }
 
     @Override
+    public boolean findOwnVersions(int partition, EventContext event) {
+        boolean isFound = quarantine.findMinted(partition, event);
+        // Reads must not rely on the outdated data meanwhile.
+        if (!isFound && !incompletePartitions.isIncomplete(partition)) {
+            prepareQuarantine(partition);
+        }
+        return isFound;
+    }
+
+    @Override
+    public boolean isFindingOwnVersions(int partition) {
+        return quarantine.isSearching(partition);
+    }
+
+    @Override
     public @Nullable List<Mutation> ownVersionsToKeep(int partition) {
         return quarantine.mintedInThisRun(partition);
     }

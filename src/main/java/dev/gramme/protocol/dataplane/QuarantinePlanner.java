@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.hints.Hints;
@@ -36,8 +37,9 @@ final class QuarantinePlanner {
      */
     static final int MAX_MUTATIONS = 4_096;
 
-    /** Bytes of states read at once. */
-    private static final int PAGE_BYTES = 64 << 10;
+    /** A search that nobody has asked about for this long gives way to another one. */
+    private static final int ABANDONED_MILLIS = 5_000;
+
     /** Hints read at first; each further read asks for twice as many. */
     private static final int FIRST_HINTS = 256;
 
@@ -45,6 +47,11 @@ final class QuarantinePlanner {
     private final ReplicaStore store;
     private final Hints hints;
     private final long maxBytes;
+
+    /** One partition is searched at a time, which bounds the memory and the reads. */
+    private @Nullable MintedKeySearch search;
+
+    private long abandonedNanos;
 
     /** @param maxBytes of the states that one log record keeps, and as many of hints */
     QuarantinePlanner(Replica replica, ReplicaStore store, Hints hints, long maxBytes) {
@@ -70,39 +77,64 @@ final class QuarantinePlanner {
         }
     }
 
+    /** See {@link PurgeStore#findOwnVersions}. */
+    boolean findMinted(int partition, EventContext event) {
+        MintedKeySearch current = search;
+        if (current == null || event.nanos() - abandonedNanos >= 0) {
+            current = new MintedKeySearch(
+                    partition, event.cluster().view().ring().partitions(), replica, store, maxBytes);
+            search = current;
+            replica.stateView().watchWrites(current::written);
+        } else if (current.partition != partition) {
+            return false;
+        }
+        abandonedNanos = event.nanosIn(ABANDONED_MILLIS);
+        try {
+            return current.advance(event);
+        } catch (UnreadableException e) {
+            // The store itself reports what is broken.
+            endSearch();
+            return true;
+        }
+    }
+
+    boolean isSearching(int partition) {
+        return search != null && search.partition == partition;
+    }
+
+    private void endSearch() {
+        search = null;
+        replica.stateView().watchWrites(set -> {});
+    }
+
     /**
-     * Returns the mutations that write back, after the quarantine, the versions that this process has minted: as many
-     * as fit into one log record. Null if the store can't be read. See {@link PurgeStore#ownVersionsToKeep}.
+     * Ends the search, and returns the mutations that write back, after the quarantine, the versions that this process
+     * has minted: as many as fit into one log record. Null if the store can't be read. See
+     * {@link PurgeStore#ownVersionsToKeep}.
      */
     @Nullable
     List<Mutation> mintedInThisRun(int partition) {
-        BoundedMutations kept = new BoundedMutations();
-        if (!replica.hasMinted()) {
-            return kept.mutations;
+        MintedKeySearch ended = search;
+        if (ended == null || ended.partition != partition) {
+            return null;
         }
+        endSearch();
+        BoundedMutations kept = new BoundedMutations();
         try {
-            Key after = null;
-            while (true) {
-                ReplicaStore.Page page = store.scan(partition, after, PAGE_BYTES);
-                for (ReplicaStore.Entry entry : page.entries()) {
-                    VersionSet minted = replica.mintedInThisRun(entry.state());
-                    if (!minted.isEmpty()
-                            && !kept.add(new Mutation.SetState(partition, entry.key(), minted), entry.key(), minted)) {
-                        LOG.log(
-                                System.Logger.Level.WARNING,
-                                "partition {0} goes to quarantine, and this node wrote more than {1} keys or {2} bytes"
-                                        + " of it since its start: the rest of these writes is in the quarantine too",
-                                partition,
-                                MAX_MUTATIONS,
-                                maxBytes);
-                        return kept.mutations;
-                    }
+            for (Key key : ended.keys()) {
+                VersionSet minted = replica.mintedInThisRun(store.read(partition, key));
+                if (!minted.isEmpty() && !kept.add(new Mutation.SetState(partition, key, minted), key, minted)) {
+                    LOG.log(
+                            System.Logger.Level.WARNING,
+                            "partition {0} goes to quarantine, and this node wrote more than {1} keys or {2} bytes"
+                                    + " of it since its start: the rest of these writes is in the quarantine too",
+                            partition,
+                            MAX_MUTATIONS,
+                            maxBytes);
+                    break;
                 }
-                if (page.complete() || page.entries().isEmpty()) {
-                    return kept.mutations;
-                }
-                after = page.entries().getLast().key();
             }
+            return kept.mutations;
         } catch (StoreBrokenException e) {
             // The store itself reports what is broken.
             return null;

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CurrentRunDots {
     private final SortedMap<Long, Long> firstCounters = new TreeMap<>();
+    private final MintedKeys keys = new MintedKeys();
     private @Nullable Dot last;
 
     void minted(Dot dot) {
@@ -29,7 +30,7 @@ final class CurrentRunDots {
         return first != null && dot.counter() >= first;
     }
 
-    boolean isEmpty() {
-        return firstCounters.isEmpty();
+    MintedKeys keys() {
+        return keys;
     }
 }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,7 @@ public final class PendingStateView {
     private final long[] lastEnded = new long[WRITE_SLOTS];
 
     private BooleanSupplier isDiskHung = () -> false;
+    private Consumer<Mutation.SetState> watcher = set -> {};
 
     PendingStateView(ReplicaStore store, HintedStates hints) {
         this.store = store;
@@ -99,6 +101,11 @@ public final class PendingStateView {
         isDiskHung = isHung;
     }
 
+    /** Sets the one watcher that gets each write of an owned state. */
+    public void watchWrites(Consumer<Mutation.SetState> next) {
+        watcher = next;
+    }
+
     /** @throws StoreBrokenException if the store can't be read */
     public VersionSet owned(int partition, Key key) {
         VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, null));
@@ -136,7 +143,10 @@ public final class PendingStateView {
         List<Location> locations = new ArrayList<>(mutations.size());
         for (Mutation mutation : mutations) {
             switch (mutation) {
-                case Mutation.SetState set -> remember(new Location(set.key(), null), set.state(), writeId, locations);
+                case Mutation.SetState set -> {
+                    remember(new Location(set.key(), null), set.state(), writeId, locations);
+                    watcher.accept(set);
+                }
                 case Mutation.SetHint set -> {
                     Location location = new Location(set.key(), set.owner());
                     hintedThisEvent.add(location);

@@ -109,9 +109,9 @@ public final class Replica implements LocalReplica {
         stateView.eventBegins();
     }
 
-    /** Whether this replica has created any version in this run. */
-    public boolean hasMinted() {
-        return !currentRunDots.isEmpty();
+    /** The keys for which this replica has created a version in this run. */
+    public MintedKeys mintedKeys() {
+        return currentRunDots.keys();
     }
 
     /** Returns the part of {@code state} that this replica created in this run. */

@@ -79,6 +79,7 @@ final class VersionMinter {
         }
         Dot dot = owned ? dots.mint() : dots.mintForHint();
         currentRunDots.minted(dot);
+        currentRunDots.keys().add(command.key());
         return dot;
     }
 

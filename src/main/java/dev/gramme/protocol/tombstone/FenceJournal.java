@@ -87,6 +87,11 @@ final class FenceJournal {
         return witnesses;
     }
 
+    /** Whether a quarantine waits for a search, which advances with each tick. */
+    boolean isSearching() {
+        return retries.containsKey(lastPartition) && purgeStore.isFindingOwnVersions(lastPartition);
+    }
+
     boolean isWriting(int partition) {
         return pending.containsKey(partition);
     }
@@ -188,7 +193,9 @@ final class FenceJournal {
                         : choosePartition(missed, event);
         if (next != null) {
             lastPartition = next.getKey();
-            if (quarantine(lastPartition, next.getValue(), event)) {
+            if (purgeStore.holds(lastPartition) && !purgeStore.findOwnVersions(lastPartition, event)) {
+                remember(lastPartition, next.getValue(), event.nanos());
+            } else if (quarantine(lastPartition, next.getValue(), event)) {
                 event.out().count(MetricEvent.COLLECTION_UNKNOWN_HERE);
             } else {
                 remember(lastPartition, next.getValue(), event.nanosIn(RETRY_MILLIS));
@@ -227,22 +234,24 @@ final class FenceJournal {
                 .anyMatch(write -> write.kind == Kind.QUARANTINE || write.kind == Kind.DROP_HINTS);
     }
 
-    /** Chooses the one partition to handle in this event, in turn, because that may read all of its data. */
+    /** Chooses the one partition to handle in this event: the one that is being searched, or else each in turn. */
     private Map.@Nullable Entry<Integer, PurgeFence> choosePartition(
             SortedMap<Integer, PurgeFence> missed, EventContext event) {
-        Map.Entry<Integer, PurgeFence> first = null;
+        Map.Entry<Integer, PurgeFence> next = null;
         for (Map.Entry<Integer, PurgeFence> each : missed.entrySet()) {
             int p = each.getKey();
             Retry retry = retries.get(p);
             boolean paused = retry != null && event.nanos() - retry.retryNanos < 0;
             if (!paused && !fences.acceptsNothing(p) && !isWriting(p)) {
-                if (p > lastPartition) {
+                if (purgeStore.isFindingOwnVersions(p) && purgeStore.holds(p)) {
                     return each;
                 }
-                first = first == null ? each : first;
+                if (next == null || (next.getKey() <= lastPartition && p > lastPartition)) {
+                    next = each;
+                }
             }
         }
-        return first;
+        return next;
     }
 
     /** Schedules another reaction to a missed purge. Of two for one partition, the higher fence and later time win. */
@@ -274,13 +283,13 @@ final class FenceJournal {
      */
     private boolean quarantine(int p, PurgeFence purgedFence, EventContext event) {
         Topology topology = event.cluster().view().topology();
+        boolean holds = purgeStore.holds(p);
+        List<Mutation> minted = holds ? purgeStore.ownVersionsToKeep(p) : List.of();
         PurgeStore.HintDrops hints = purgeStore.hintDrops(p, purgedFence, /* keepOwnVersions= */ true);
         if (!hints.complete()) {
             dropHintsFirst(p, hints, event.out());
             return false;
         }
-        boolean holds = purgeStore.holds(p);
-        List<Mutation> minted = holds ? purgeStore.ownVersionsToKeep(p) : List.of();
         // Before anything is removed, the partition must be marked incomplete, so that this node's answers stop
         // counting for reads. A settled owner needs the mark even if it holds nothing.
         if (minted == null || ((holds || topology.settled().owns(self, p)) && !purgeStore.prepareQuarantine(p))) {

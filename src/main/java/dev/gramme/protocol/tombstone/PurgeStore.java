@@ -107,6 +107,15 @@ public interface PurgeStore {
     boolean hasUnappliedWrites();
 
     /**
+     * Takes the next step in the search for {@link #ownVersionsToKeep}, which reads the disk on another thread. Call it
+     * with each tick until it returns true, and that method in the same event. Meanwhile the partition is incomplete.
+     */
+    boolean findOwnVersions(int partition, EventContext event);
+
+    /** Whether {@link #findOwnVersions} has begun with this partition. The others wait for it. */
+    boolean isFindingOwnVersions(int partition);
+
+    /**
      * Returns what stays when the partition is quarantined: for each key the versions that this node created in this
      * run, as if it had never seen others. The caller writes them after the {@link Mutation.QuarantinePartition}, in
      * the same log record.

@@ -85,9 +85,9 @@ public final class TombstonePurge {
         return pass.pace();
     }
 
-    /** Whether there is much to purge, so that this loop needs frequent ticks. */
+    /** Whether there is much to purge or a quarantine to prepare, so that this loop needs frequent ticks. */
     public boolean isBusy() {
-        return pass.isFindingKeys() && rounds.hasRoom();
+        return (pass.isFindingKeys() && rounds.hasRoom()) || journal.isSearching();
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.replica.BulkStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -43,6 +44,10 @@ public final class MemoryDisk implements SearchingStore, DotSource {
     public boolean hasReserve;
     public boolean isBuildingIndex;
     public boolean broken;
+
+    public BulkStore bulk = BulkStore.NONE;
+    /** How many keys scans have returned. */
+    int scannedKeys;
 
     /** The keys that are not in memory. While there are any, pages are read beside the loop too. */
     public final Set<Key> onDisk = new HashSet<>();
@@ -133,6 +138,11 @@ public final class MemoryDisk implements SearchingStore, DotSource {
     }
 
     @Override
+    public BulkStore bulk() {
+        return bulk;
+    }
+
+    @Override
     public boolean hasFile(int partition) {
         return !onDisk.isEmpty();
     }
@@ -148,7 +158,9 @@ public final class MemoryDisk implements SearchingStore, DotSource {
         if (broken) {
             throw new StoreBrokenException("broken by the test");
         }
-        return StatePages.scan(partition(partition), after, until, maxBytes, minEntryBytes);
+        Page page = StatePages.scan(partition(partition), after, until, maxBytes, minEntryBytes);
+        scannedKeys += page.entries().size();
+        return page;
     }
 
     @Override

@@ -168,11 +168,12 @@ public final class MiniCluster {
                 .toList();
     }
 
-    /** Ends the reads that are in flight now. */
-    public void endReads() {
-        queue.addAll(heldReads);
+    /** Ends the reads that are in flight now, and returns whether there were any. */
+    public boolean endReads() {
+        boolean wereAny = queue.addAll(heldReads);
         heldReads.clear();
         run();
+        return wereAny;
     }
 
     void handle(NodeId at, DataEvent event) {

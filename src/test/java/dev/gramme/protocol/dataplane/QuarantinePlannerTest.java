@@ -36,8 +36,11 @@ import dev.gramme.protocol.tombstone.PurgeStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The keys and hints of one partition that a node keeps when it finds that its disk is older than a purge. */
 class QuarantinePlannerTest {
@@ -54,7 +57,11 @@ class QuarantinePlannerTest {
     private Replica replica = bootId();
 
     private static Key key(int i) {
-        return Key.of("b", "key%06d".formatted(i));
+        return IntStream.iterate(0, n -> n + 1)
+                .mapToObj(n -> Key.of("b", "key" + (100_000 + i) + "-" + n))
+                .filter(key -> key.token().partition(8) == P)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** A new process over the same disk after a clean stop, with the same actors. */
@@ -123,6 +130,17 @@ class QuarantinePlannerTest {
         return new QuarantinePlanner(replica, disk, hints, maxBytes);
     }
 
+    private boolean find(QuarantinePlanner planner, int partition) {
+        return planner.findMinted(partition, event(NoPurges.cluster(cluster.view())));
+    }
+
+    private @Nullable List<Mutation> kept(QuarantinePlanner planner) {
+        for (int pages = 0; !find(planner, P); pages++) {
+            assertTrue(pages < 100);
+        }
+        return planner.mintedInThisRun(P);
+    }
+
     private static List<Dot> dots(Mutation mutation) {
         VersionSet state =
                 mutation instanceof Mutation.SetHint hint ? hint.state() : ((Mutation.SetState) mutation).state();
@@ -134,14 +152,47 @@ class QuarantinePlannerTest {
         Dot before = mint(key(1), null);
         mint(key(2), null);
         replica = bootId();
-        assertEquals(List.of(), quarantine().mintedInThisRun(P));
+        assertEquals(List.of(), kept(quarantine()));
 
         Dot since = mint(key(1), null);
         assertEquals(before.actor(), since.actor());
 
-        List<Mutation> kept = quarantine().mintedInThisRun(P);
+        List<Mutation> kept = kept(quarantine());
         assertEquals(1, kept.size());
         assertEquals(List.of(since), dots(kept.getFirst()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 3_000})
+    void the_search_reads_only_around_the_keys_that_were_written_in_this_run(int keys) {
+        IntStream.range(0, keys).forEach(i -> mint(key(i), null));
+        replica = bootId();
+        IntStream.range(0, 10).forEach(i -> mint(key(i), null));
+        disk.scannedKeys = 0;
+
+        assertEquals(10, kept(quarantine()).size());
+        assertTrue(disk.scannedKeys < 15, disk.scannedKeys + " keys were read");
+    }
+
+    @Test
+    void writes_during_the_search_are_kept_even_if_it_has_passed_their_keys() {
+        List<Key> keys = IntStream.range(0, 200)
+                .mapToObj(QuarantinePlannerTest::key)
+                .sorted()
+                .toList();
+        keys.subList(1, 200).forEach(key -> mint(key, null));
+        QuarantinePlanner planner = quarantine();
+        assertFalse(find(planner, P));
+        assertFalse(find(planner, P + 1), "another partition waits");
+
+        Dot added = mint(keys.get(0), null);
+        Dot replacing = mint(keys.get(1), null);
+
+        List<Mutation> kept = kept(planner);
+        assertEquals(200, kept.size());
+        assertEquals(List.of(added), dots(kept.get(0)));
+        assertEquals(List.of(replacing), dots(kept.get(1)));
+        assertTrue(find(planner, P + 1));
     }
 
     @Test
@@ -150,7 +201,7 @@ class QuarantinePlannerTest {
             mint(key(i), null);
         }
 
-        List<Mutation> kept = quarantine().mintedInThisRun(P);
+        List<Mutation> kept = kept(quarantine());
 
         assertEquals(QuarantinePlanner.MAX_MUTATIONS, kept.size());
     }
@@ -164,7 +215,7 @@ class QuarantinePlannerTest {
             mint(key(i), owner);
         }
 
-        List<Mutation> record = new ArrayList<>(quarantine(bytes).mintedInThisRun(P));
+        List<Mutation> record = new ArrayList<>(kept(quarantine(bytes)));
         replica = bootId();
         PurgeStore.HintDrops drops = quarantine(bytes).withoutHints(P, PROMISED, true);
         record.addAll(drops.mutations());
@@ -185,7 +236,7 @@ class QuarantinePlannerTest {
         mint(key(1), null);
         disk.broken = true;
 
-        assertEquals(null, quarantine().mintedInThisRun(P));
+        assertEquals(null, kept(quarantine()));
     }
 
     @Test

@@ -11,7 +11,6 @@ class CurrentRunDotsTest {
     @Test
     void dots_from_before_this_run_are_not_included() {
         CurrentRunDots dots = new CurrentRunDots();
-        assertTrue(dots.isEmpty());
 
         dots.minted(new Dot(7, 100));
         dots.minted(new Dot(7, 101));

@@ -82,6 +82,23 @@ class MissedPurgeTest {
     }
 
     @Test
+    void a_quarantine_waits_for_the_search_of_own_versions() {
+        store.holds = true;
+        store.searched = 1;
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(2, A, B, C)));
+        owner.fences.observe(0, PurgeFence.NONE, PurgeFence.of(7));
+        owner.fences.observe(1, PurgeFence.NONE, PurgeFence.of(8));
+
+        owner.retry();
+        assertEquals(List.of(), store.records);
+        assertTrue(owner.purge.isBusy());
+
+        store.searched = -1;
+        owner.retry();
+        assertEquals(1, store.records.size());
+    }
+
+    @Test
     void an_unreadable_partition_does_not_delay_others() {
         store.holds = true;
         store.unreadable = 0;

@@ -40,6 +40,8 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     int recordsOfHints;
     /** The partition whose store can't be read; -1 for none. */
     int unreadable = -1;
+    /** The partition whose search for own versions has not ended; -1 for none. */
+    int searched = -1;
 
     @Nullable
     List<Mutation> minted = List.of();
@@ -129,6 +131,16 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     @Override
     public boolean hasUnappliedWrites() {
         return hasJustWritten;
+    }
+
+    @Override
+    public boolean findOwnVersions(int partition, EventContext event) {
+        return searched < 0;
+    }
+
+    @Override
+    public boolean isFindingOwnVersions(int partition) {
+        return partition == searched;
     }
 
     @Override
