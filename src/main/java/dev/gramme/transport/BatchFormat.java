@@ -91,9 +91,7 @@ final class BatchFormat {
         }
         byte[] tag = messageSeal.of(out.array(), out.size());
         out.raw(tag, 0, tag.length);
-        byte[] text = Base64.getEncoder()
-                .encode(ByteBuffer.wrap(out.array(), 0, out.size()))
-                .array();
+        byte[] text = BridgeFrames.base64(out.array(), out.size());
         if (out.size() > MAX_SCRATCH_BYTES) {
             scratch = new ByteWriter(4_096);
         }

@@ -1,5 +1,6 @@
 package dev.gramme.transport;
 
+import dev.gramme.model.encoding.WideBase64;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
@@ -37,7 +38,17 @@ final class BridgeFrames {
     private static final byte[] SEND_START = ascii("{\"type\":\"send\",\"address\":\"" + ADDRESS + "\",\"body\":\"");
     private static final byte[] SEND_END = ascii("\"}");
 
+    /** The JVM's own codec is faster, because it uses vector instructions. */
+    private static final boolean USES_WIDE_BASE64 = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
+
     private BridgeFrames() {}
+
+    /** Encodes the first {@code length} bytes as the body of a frame. */
+    static byte[] base64(byte[] bytes, int length) {
+        return USES_WIDE_BASE64
+                ? WideBase64.encode(bytes, length)
+                : Base64.getEncoder().encode(ByteBuffer.wrap(bytes, 0, length)).array();
+    }
 
     /** Returns the frame that the bridge gets in place of one whose body was decoded already. */
     static byte[] sendWithoutBody(String address) {
@@ -91,14 +102,16 @@ final class BridgeFrames {
     }
 
     /**
-     * Decodes the body of a frame for which {@link #isSend} is true.
+     * Decodes the body of a frame for which {@link #isSend} is true. That may overwrite the frame.
      *
      * @throws IllegalArgumentException if the body is not base64
      */
     static ByteBuffer decodeSend(byte[] frame, int length) {
         int from = HEADER_BYTES + SEND_START.length;
         int to = length - SEND_END.length;
-        return Base64.getDecoder().decode(ByteBuffer.wrap(frame, from, to - from));
+        return USES_WIDE_BASE64
+                ? WideBase64.decodeInPlace(frame, from, to)
+                : Base64.getDecoder().decode(ByteBuffer.wrap(frame, from, to - from));
     }
 
     /** Returns a frame that sends {@code base64} back to a client. */

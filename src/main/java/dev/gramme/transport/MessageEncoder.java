@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class MessageEncoder {
     private record Encoded(Message message, Bytes bytes) {}
 
-    private static final int MAX_SCRATCH_BYTES = 256 << 10;
+    /** It holds the largest piece of a bulk copy while there are clients. A large array costs fresh pages of memory. */
+    private static final int MAX_SCRATCH_BYTES = 512 << 10;
 
     private volatile @Nullable Encoded last;
     /** A buffer that is reused for the next message; null while a thread uses it. */
@@ -34,7 +35,8 @@ final class MessageEncoder {
     }
 
     private Bytes encodeNew(Message message) {
-        if (message instanceof BulkPiece || message instanceof Message.StatesPage) {
+        if ((message instanceof BulkPiece || message instanceof Message.StatesPage)
+                && MessageCodec.sizeHint(message) > MAX_SCRATCH_BYTES) {
             // These would outgrow the scratch array, in several steps.
             return MessageCodec.encode(message);
         }
@@ -42,7 +44,7 @@ final class MessageEncoder {
         ByteWriter out = taken == null ? new ByteWriter(4 << 10) : taken.clear();
         MessageCodec.encode(message, out);
         Bytes encoded = out.toBytes();
-        if (out.array().length <= MAX_SCRATCH_BYTES) {
+        if (out.size() <= MAX_SCRATCH_BYTES) {
             scratch.set(out);
         }
         return encoded;

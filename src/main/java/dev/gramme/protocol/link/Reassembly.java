@@ -23,6 +23,9 @@ public final class Reassembly {
     /** Beyond this, the messages whose last fragment came longest ago are dropped. */
     static final long MAX_BYTES = 32 << 20;
 
+    /** A large array costs fresh pages of memory, so messages up to this size are joined in the same one. */
+    private static final int MAX_SCRATCH_BYTES = 512 << 10;
+
     private record Source(NodeId node, long connection, int lane) {}
 
     private static final class Partial {
@@ -37,6 +40,7 @@ public final class Reassembly {
 
     private final SequencedMap<Source, Partial> partials = new LinkedHashMap<>();
     private long bytes;
+    private final ByteWriter scratch = new ByteWriter(0);
 
     /**
      * Returns the message that this fragment completes; null if it completes none.
@@ -80,8 +84,8 @@ public final class Reassembly {
                 .forEach(this::drop);
     }
 
-    private static Message joined(Partial partial) {
-        ByteWriter whole = new ByteWriter(partial.bytes);
+    private Message joined(Partial partial) {
+        ByteWriter whole = partial.bytes <= MAX_SCRATCH_BYTES ? scratch.clear() : new ByteWriter(partial.bytes);
         partial.parts.forEach(part -> whole.raw(part.array(), 0, part.size()));
         partial.parts.clear();
         Message message = MessageCodec.decode(new ByteReader(whole.array(), 0, whole.size()));
