@@ -38,14 +38,16 @@ final class BridgeFrames {
     private static final byte[] SEND_START = ascii("{\"type\":\"send\",\"address\":\"" + ADDRESS + "\",\"body\":\"");
     private static final byte[] SEND_END = ascii("\"}");
 
-    /** The JVM's own codec is faster, because it uses vector instructions. */
-    private static final boolean USES_WIDE_BASE64 = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
-
     private BridgeFrames() {}
+
+    /** Only a native executable does. The JVM's own codec is faster, because it uses vector instructions. */
+    private static boolean usesWideBase64() {
+        return System.getProperty("org.graalvm.nativeimage.imagecode") != null;
+    }
 
     /** Encodes the first {@code length} bytes as the body of a frame. */
     static byte[] base64(byte[] bytes, int length) {
-        return USES_WIDE_BASE64
+        return usesWideBase64()
                 ? WideBase64.encode(bytes, length)
                 : Base64.getEncoder().encode(ByteBuffer.wrap(bytes, 0, length)).array();
     }
@@ -109,7 +111,7 @@ final class BridgeFrames {
     static ByteBuffer decodeSend(byte[] frame, int length) {
         int from = HEADER_BYTES + SEND_START.length;
         int to = length - SEND_END.length;
-        return USES_WIDE_BASE64
+        return usesWideBase64()
                 ? WideBase64.decodeInPlace(frame, from, to)
                 : Base64.getDecoder().decode(ByteBuffer.wrap(frame, from, to - from));
     }

@@ -6,18 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.dataplane.PlainStates;
 import dev.gramme.protocol.replica.BulkStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,18 +71,24 @@ class BulkCopyTest {
     }
 
     private BulkStore.Incoming fetch(Predicate<Key> keeps, Runnable betweenPieces) {
+        return fetch((key, state) -> keeps.test(key), piece -> {
+            betweenPieces.run();
+            return piece;
+        });
+    }
+
+    private BulkStore.Incoming fetch(BulkStore.Filter keeps, UnaryOperator<BulkStore.Piece> onTheWay) {
         BulkStore.Outgoing outgoing = source.storage.store().bulk().send(0);
         BulkStore.Incoming incoming = receiver.storage.store().bulk().receive(0);
         Bytes position = Bytes.EMPTY;
         do {
             BulkStore.Piece piece = outgoing.read(position, PIECE_BYTES);
-            incoming.add(piece);
+            incoming.add(onTheWay.apply(piece));
             position = piece.next();
-            betweenPieces.run();
         } while (!position.isEmpty());
         outgoing.close();
         for (boolean isChecked = false; !isChecked; ) {
-            isChecked = incoming.check((key, state) -> keeps.test(key), PIECE_BYTES);
+            isChecked = incoming.check(keeps, PIECE_BYTES);
         }
         return incoming;
     }
@@ -162,6 +174,67 @@ class BulkCopyTest {
 
         source.model.keySet().removeIf(keeps.negate());
         expectDurablyAdded(source.model);
+    }
+
+    private void addLargeRun(int keys) {
+        IntStream.range(0, keys).forEach(number -> source.put(ModelledStorage.key(number), source.noise(1_000)));
+        source.flush();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 3_000})
+    void a_large_run_of_plain_states_is_not_read_back(int keys) throws IOException {
+        addLargeRun(keys);
+        source.merge(true, () -> {});
+
+        List<BulkStore.Incoming> fetched = new ArrayList<>();
+        long reads = receiver.reads(() -> fetched.add(fetch(new PlainStates(2, ModelledStorage.NOW), piece -> piece)));
+        BulkStore.Incoming copy = fetched.getFirst();
+
+        assertThat(reads).isLessThan(40);
+        assertThat(install(copy)).isTrue();
+        assertThat(copy.keys()).isEqualTo(source.model.size());
+        expectDurablyAdded(source.model);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 20_000})
+    void only_the_newest_state_decides_whether_a_key_is_left_out(int valueBytes) throws IOException {
+        Key replaced = ModelledStorage.key(3);
+        Key leftOut = ModelledStorage.key(1_000);
+        for (Key key : List.of(replaced, leftOut)) {
+            source.set(key, Register.alone(new Version(new Dot(2, 1), 1, source.noise(valueBytes))));
+        }
+        addLargeRun(300);
+        source.set(replaced, Register.alone(new Version(new Dot(2, 2), 2, source.noise(valueBytes))));
+        source.flush();
+        addLargeRun(300);
+
+        assertThat(install(fetch(new PlainStates(2, ModelledStorage.NOW), piece -> piece)))
+                .isTrue();
+
+        source.model.remove(leftOut);
+        expectDurablyAdded(source.model);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {4_000, 20_000})
+    void a_copy_that_lacks_a_block_or_a_large_value_fails_its_check(int pageBytes) throws IOException {
+        addLargeRun(300);
+        source.put(OWN_FLUSHED, source.noise(20_000));
+        source.flush();
+        source.merge(true, () -> {});
+        UnaryOperator<BulkStore.Piece> losesPages = piece -> {
+            List<Bytes> parts = new ArrayList<>(piece.parts());
+            if (parts.size() > 2
+                    && parts.get(1).size() >= pageBytes
+                    && parts.get(1).size() < 2 * pageBytes) {
+                parts.subList(0, 2).clear();
+            }
+            return new BulkStore.Piece(parts, piece.next());
+        };
+
+        assertThrows(UnreadableException.class, () -> fetch(new PlainStates(2, ModelledStorage.NOW), losesPages));
     }
 
     @Test

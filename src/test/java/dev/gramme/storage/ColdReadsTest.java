@@ -9,10 +9,13 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.replica.LargeStateException;
+import dev.gramme.protocol.replica.ReplicaStore;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -20,10 +23,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the disk reads of gets and of pages of records. */
 @Tag("slow")
 class ColdReadsTest {
+    private static final long PAST = ModelledStorage.NOW - 1;
+    private static final long LATER = ModelledStorage.NOW + 1_000;
+    private static final long MUCH_LATER = ModelledStorage.NOW + 2_000;
+
     @TempDir
     private Path directory;
 
@@ -159,5 +168,72 @@ class ColdReadsTest {
                 .store()
                 .list(0, range, 10, false, ModelledStorage.NOW)
                 .keys();
+    }
+
+    private void putExpiring(IntStream numbers, long expiresMillis) {
+        Content value = node.noise(128).withExpiry(expiresMillis);
+        numbers.forEach(number -> node.put(ModelledStorage.key(number), value));
+        node.flush();
+    }
+
+    /** Searches for expired values and for old tombstones, and returns the bytes read. */
+    private long search(long wallMillis, int... expected) {
+        long before = node.storage.readBytes(BackgroundWork.EXPIRY);
+        node.storage.readFor(BackgroundWork.EXPIRY, () -> expectFound(wallMillis, expected));
+        return node.storage.readBytes(BackgroundWork.EXPIRY) - before;
+    }
+
+    private void expectFound(long wallMillis, int[] expected) {
+        ReplicaStore store = node.storage.store();
+        for (boolean isPurge : List.of(false, true)) {
+            List<Key> found = new ArrayList<>();
+            Key last = null;
+            do {
+                ReplicaStore.Candidates page = isPurge
+                        ? store.purgeCandidates(0, last, 1 << 20, 100, wallMillis)
+                        : store.expiredValues(0, last, 1 << 20, 100, wallMillis);
+                page.entries().forEach(entry -> found.add(entry.key()));
+                last = page.last();
+            } while (last != null);
+            assertThat(found)
+                    .isEqualTo(IntStream.of(expected)
+                            .mapToObj(ModelledStorage::key)
+                            .sorted()
+                            .toList());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_500, 15_000})
+    void a_search_reads_neither_the_runs_nor_the_slices_in_which_nothing_is_due(int keys) throws IOException {
+        putExpiring(IntStream.range(2, keys), MUCH_LATER);
+        putExpiring(IntStream.of(0), PAST);
+        putExpiring(IntStream.of(1), LATER);
+        assertThat(search(ModelledStorage.NOW, 0)).isLessThan(2_000);
+
+        node.merge(true, () -> {});
+        assertThat(search(ModelledStorage.NOW, 0))
+                .as("the first search of a run")
+                .isGreaterThan(20L * keys);
+        assertThat(search(ModelledStorage.NOW, 0)).isLessThan(60_000);
+
+        putExpiring(IntStream.of(0), 0);
+        search(ModelledStorage.NOW);
+        assertThat(search(ModelledStorage.NOW)).isZero();
+        assertThat(search(LATER, 1)).isLessThan(60_000);
+    }
+
+    @Test
+    void deadlines_that_newer_runs_have_replaced_are_read_once_and_hide_no_others() {
+        putExpiring(IntStream.range(0, 5_000), PAST);
+        putExpiring(IntStream.range(0, 5_000).filter(number -> number % 7 != 0), LATER);
+        int[] due = IntStream.range(0, 5_000).filter(number -> number % 7 == 0).toArray();
+        search(ModelledStorage.NOW, due);
+        search(ModelledStorage.NOW, due);
+
+        putExpiring(IntStream.of(due), LATER);
+        search(ModelledStorage.NOW);
+        assertThat(search(ModelledStorage.NOW)).isZero();
+        search(LATER, IntStream.range(0, 5_000).toArray());
     }
 }

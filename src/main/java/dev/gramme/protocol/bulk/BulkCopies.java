@@ -1,8 +1,6 @@
 package dev.gramme.protocol.bulk;
 
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
@@ -11,7 +9,6 @@ import dev.gramme.protocol.replica.BulkStore;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.function.IntConsumer;
 
 /**
@@ -24,6 +21,11 @@ public final class BulkCopies {
     @FunctionalInterface
     public interface Listener {
         default void received(long bytes, EventContext event) {}
+
+        /** Whether the keys would have to come from the same source, so that the copy waits while that is down. */
+        default boolean needsSource() {
+            return false;
+        }
 
         /** @param keys in the installed copy; 0 if there is none */
         void ended(long keys, EventContext event);
@@ -39,7 +41,7 @@ public final class BulkCopies {
          * Returns a test, usable on any thread, for the states that may be installed directly: an ordinary merge would
          * do nothing but store them. Others, such as those that must advance this node's clock, are left out of a copy.
          */
-        BiPredicate<Key, VersionSet> plainStates(long wallMillis);
+        BulkStore.Filter plainStates(long wallMillis);
     }
 
     private final NodeId self;

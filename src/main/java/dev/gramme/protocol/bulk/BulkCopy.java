@@ -1,11 +1,9 @@
 package dev.gramme.protocol.bulk;
 
 import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Backoff;
@@ -20,7 +18,6 @@ import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.BulkStore;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -30,9 +27,10 @@ import java.util.function.Supplier;
  * installs it. That adds the keys that this node lacks, and changes no other. The steps that touch the disk run on
  * another thread.
  *
- * <p>After a failure it starts over, up to {@link #ATTEMPTS} times. Giving up is harmless, because a bulk copy only
- * saves work: the caller afterwards compares the partition with the source in any case, and merges what is missing key
- * by key.
+ * <p>If the source pauses, the copy {@linkplain #patienceMillis waits} and then resumes with the next piece. After a
+ * failure, or a restart of the source, it starts over, up to {@link #ATTEMPTS} times. Giving up is harmless, because a
+ * bulk copy only saves work: the caller afterwards compares the partition with the source in any case, and merges what
+ * is missing key by key.
  *
  * <p>A file that was opened before the latest purge could bring deleted values back, so such a copy starts over. All
  * methods run on the partition's data loop.
@@ -44,8 +42,9 @@ final class BulkCopy implements Requester {
     /** How often a copy is begun, and how often its first piece is requested. */
     private static final int ATTEMPTS = 3;
 
-    /** How long a copy that has begun waits for its source or for this node's disk. */
-    private static final int PATIENCE_MILLIS = 2 * TIMEOUT_MILLIS;
+    private static final int MIN_PATIENCE_MILLIS = 2 * TIMEOUT_MILLIS;
+    private static final int MAX_PATIENCE_MILLIS = 300_000;
+    private static final int BYTES_PER_PATIENCE_MILLI = 4 << 10;
 
     private static final int FIRST_BACKOFF_MILLIS = 50;
     private static final int MAX_BACKOFF_MILLIS = 1_000;
@@ -94,6 +93,7 @@ final class BulkCopy implements Requester {
     /** The number of consecutive requests that timed out or were put off. */
     private int unanswered;
 
+    private long receivedBytes;
     private long patienceEndsNanos;
 
     BulkCopy(
@@ -116,6 +116,14 @@ final class BulkCopy implements Requester {
         this.copies = copies;
     }
 
+    /**
+     * How long a copy that has begun waits for its source or for this node's disk. Waiting may delay a rebuild from
+     * another owner, so the time grows with the work that would be lost.
+     */
+    static int patienceMillis(long copiedBytes) {
+        return (int) Math.min(MAX_PATIENCE_MILLIS, MIN_PATIENCE_MILLIS + copiedBytes / BYTES_PER_PATIENCE_MILLI);
+    }
+
     boolean isOver() {
         return step == Step.OVER;
     }
@@ -123,7 +131,7 @@ final class BulkCopy implements Requester {
     /**
      * Whether to go on with the copy. The ring must be unchanged, and this node an owner. In addition, either the copy
      * can proceed now and has attempts left, or it has received a piece and last made progress less than {@link
-     * #PATIENCE_MILLIS} ago.
+     * #patienceMillis} ago.
      */
     boolean isWanted(EventContext event) {
         ClusterView view = event.cluster().view();
@@ -142,6 +150,9 @@ final class BulkCopy implements Requester {
     void proceed(EventContext event) {
         if (step != Step.READY_TO_ASK && step != Step.READY_TO_CHECK) {
             return;
+        }
+        if (listener.needsSource() && !event.cluster().view().isReadable(route.from)) {
+            patienceEndsNanos = event.nanosIn(patienceMillis(receivedBytes));
         }
         if (!isWanted(event)) {
             giveUp(event);
@@ -211,6 +222,7 @@ final class BulkCopy implements Requester {
         copy = piece.copy();
         position = piece.next();
         fence = piece.fence();
+        receivedBytes += piece.sizeBytes();
         budget.used(piece.sizeBytes() + (position.isEmpty() ? INSTALLATION_COST_BYTES : 0), event.nanos());
         listener.received(piece.sizeBytes(), event);
         BulkStore.Incoming target = file;
@@ -218,7 +230,7 @@ final class BulkCopy implements Requester {
     }
 
     private void written(EventContext event) {
-        patienceEndsNanos = event.nanosIn(PATIENCE_MILLIS);
+        patienceEndsNanos = event.nanosIn(patienceMillis(receivedBytes));
         step = position.isEmpty() ? Step.READY_TO_CHECK : Step.READY_TO_ASK;
         proceed(event);
     }
@@ -229,7 +241,7 @@ final class BulkCopy implements Requester {
      */
     private void check(EventContext event) {
         step = Step.CHECKING;
-        BiPredicate<Key, VersionSet> plain = receiver.plainStates(event.now().wallMillis());
+        BulkStore.Filter plain = receiver.plainStates(event.now().wallMillis());
         int costBytes = budget.sliceBytes(pieceBytes);
         budget.used(costBytes, event.nanos());
         BulkStore.Incoming checked = file;
@@ -243,7 +255,7 @@ final class BulkCopy implements Requester {
 
     /** @param isAtEnd whether the whole file has been checked; empty if it could not be read */
     private void checked(Optional<Boolean> isAtEnd, EventContext event) {
-        patienceEndsNanos = event.nanosIn(PATIENCE_MILLIS);
+        patienceEndsNanos = event.nanosIn(patienceMillis(receivedBytes));
         if (isAtEnd.isEmpty() || fence.isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             startOver(event);
         } else if (isAtEnd.get() && isWanted(event) && receiver.isWritable()) {
@@ -274,6 +286,8 @@ final class BulkCopy implements Requester {
         file = next;
         copy = BulkRequest.NEW_COPY;
         position = Bytes.EMPTY;
+        receivedBytes = 0;
+        unanswered = 0;
         backoff.failed(event.nanos());
         step = Step.READY_TO_ASK;
     }

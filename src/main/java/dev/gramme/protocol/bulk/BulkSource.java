@@ -34,9 +34,6 @@ public final class BulkSource {
     /** A copy is worthwhile if this node has so many times as much as the receiver. */
     private static final int MIN_SIZE_RATIO = 4;
 
-    /** A copy keeps the space of its file from being reused, so it is closed if nobody asks for it. */
-    private static final int IDLE_MILLIS = 3 * BulkCopy.TIMEOUT_MILLIS;
-
     /** The cost of a piece apart from its bytes. */
     private static final int PIECE_COST_BYTES = 4 << 10;
 
@@ -52,10 +49,18 @@ public final class BulkSource {
         /** When the file is closed unless another request comes. */
         long idleNanos;
 
+        /** The size of the pieces so far; 0 after the last one. */
+        long sentBytes;
+
         Session(BulkStore.Outgoing file, int generation, PurgeFence fence) {
             this.file = file;
             this.generation = generation;
             this.fence = fence;
+        }
+
+        /** An open file can't reuse its space, so it stays open only a little longer than the receiver waits. */
+        void keepOpen(EventContext event) {
+            idleNanos = event.nanosIn(BulkCopy.patienceMillis(sentBytes) + BulkCopy.TIMEOUT_MILLIS);
         }
     }
 
@@ -69,6 +74,7 @@ public final class BulkSource {
     private final SortedMap<Long, Session> sessions = new TreeMap<>();
 
     private int readsInFlight;
+    private long lastTickNanos;
 
     public BulkSource(
             NodeId self, ReplicaStore store, IncompletePartitions incompletePartitions, BackgroundBudget budget) {
@@ -94,6 +100,11 @@ public final class BulkSource {
     }
 
     public void tick(EventContext event) {
+        // This node could not hear requests while it was paused.
+        if (event.nanos() - lastTickNanos > BulkCopy.TIMEOUT_MILLIS * EventContext.NANOS_PER_MILLI) {
+            sessions.values().forEach(session -> session.keepOpen(event));
+        }
+        lastTickNanos = event.nanos();
         answerDeferred(event);
         for (Iterator<Session> each = sessions.values().iterator(); each.hasNext(); ) {
             Session session = each.next();
@@ -157,7 +168,7 @@ public final class BulkSource {
             event.out().send(from, refusal(request, ReplicaStatus.OUTDATED, event));
             return;
         }
-        session.idleNanos = event.nanosIn(IDLE_MILLIS);
+        session.keepOpen(event);
         int maxBytes = Math.clamp(request.maxBytes(), 1, budget.sliceBytes(MAX_PIECE_BYTES));
         readsInFlight++;
         event.out()
@@ -190,8 +201,11 @@ public final class BulkSource {
             return refusal(request, ReplicaStatus.OUTDATED, event);
         }
         PurgeFence purgedFence = event.cluster().purgeFences().purgedFence(request.partition());
-        return new BulkPiece(
+        BulkPiece answer = new BulkPiece(
                 request.id(), ReplicaStatus.OK, copy, piece.parts(), piece.next(), session.fence, purgedFence);
+        session.sentBytes = piece.next().isEmpty() ? 0 : session.sentBytes + answer.sizeBytes();
+        session.keepOpen(event);
+        return answer;
     }
 
     /** Even a refusal names this node's purged fence, because nodes before 0.7 ask for it that way. */

@@ -15,8 +15,9 @@
  *   <li>A copy bears the purge fence that its source had when it began. The receiver installs it only if it would merge
  *       a page with that fence at that moment. From then on, the node counts as holding the partition, so a missed
  *       purge sets the copy aside.
- *   <li>The receiver reads every state before it installs the copy, and removes those for which a merge does more than
- *       store them ({@code dataplane.PlainStates}). They arrive with the comparison.
+ *   <li>Before it installs the copy, the receiver removes the states for which a merge does more than store them
+ *       ({@code dataplane.PlainStates}). They arrive with the comparison. It reads every state, except in runs whose
+ *       {@code StateTraits} show that they have no such state.
  *   <li>Indexes get the entries of the copied values from a pass, once the partition is complete.
  * </ul>
  */

@@ -20,7 +20,6 @@ import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.transfer.TransferStore;
 import java.util.List;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -118,7 +117,7 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopie
     }
 
     @Override
-    public BiPredicate<Key, VersionSet> plainStates(long wallMillis) {
+    public BulkStore.Filter plainStates(long wallMillis) {
         return new PlainStates(dots.actor(), wallMillis);
     }
 

@@ -4,8 +4,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.protocol.transaction.Sweep;
-import java.util.function.BiPredicate;
 
 /**
  * Decides which keys a {@linkplain dev.gramme.protocol.bulk bulk copy} may install. Such a copy skips the merge that
@@ -23,12 +24,19 @@ import java.util.function.BiPredicate;
  * @param actor this node's actor
  * @param wallMillis the present time at this node
  */
-public record PlainStates(long actor, long wallMillis) implements BiPredicate<Key, VersionSet> {
+public record PlainStates(long actor, long wallMillis) implements BulkStore.Filter {
     @Override
     public boolean test(Key key, VersionSet state) {
         return state.context().counterOf(actor) == 0
                 && HybridLogicalClock.millis(state.latestTime()) < wallMillis
                 && !needsOutbox(key, state);
+    }
+
+    @Override
+    public boolean keepsAll(StateTraits traits) {
+        return !traits.mayHaveSeen(actor)
+                && HybridLogicalClock.millis(traits.latestTime()) < wallMillis
+                && !traits.hasRegisters();
     }
 
     private static boolean needsOutbox(Key key, VersionSet state) {

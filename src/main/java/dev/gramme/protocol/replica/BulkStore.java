@@ -44,6 +44,15 @@ public interface BulkStore {
     /** @param next the position of the following piece; empty if this is the last one */
     record Piece(List<Bytes> parts, Bytes next) {}
 
+    /** Tells which states a copy may keep. Thread-safe. */
+    @FunctionalInterface
+    interface Filter extends BiPredicate<Key, VersionSet> {
+        /** True only if all states with these traits pass the test. */
+        default boolean keepsAll(StateTraits traits) {
+            return false;
+        }
+    }
+
     /** The partition as it was at the first read. Thread-safe. */
     interface Outgoing {
         /** @param position empty for the first piece */
@@ -62,13 +71,14 @@ public interface BulkStore {
         void add(Piece piece);
 
         /**
-         * Reads about {@code maxBytes} more of the complete copy, and removes the keys that it must not keep.
+         * Reads about {@code maxBytes} more of the complete copy, and removes the keys that it must not keep. It may
+         * skip states whose traits are known.
          *
          * @return whether all keys have been read
          */
-        boolean check(BiPredicate<Key, VersionSet> keeps, int maxBytes);
+        boolean check(Filter keeps, int maxBytes);
 
-        /** The number of keys that {@link #check} has kept. */
+        /** About how many keys {@link #check} has kept. */
         long keys();
 
         /**

@@ -221,6 +221,11 @@ public final class IncomingTransfers {
         }
 
         @Override
+        public boolean needsSource() {
+            return !isAbandoned(transfer);
+        }
+
+        @Override
         public void ended(long keys, EventContext event) {
             if (!isAbandoned(transfer)) {
                 transfer.bulkCopyEnded(keys);

@@ -28,11 +28,11 @@ public final class DueSearch {
     }
 
     public ReplicaStore.Candidates purgeCandidates(@Nullable Key after, int maxBytes) {
-        return withStates(byToken(after, Section.PURGE_TIMES.start(), Deadlines.PURGE, Deadlines::ofPurge), maxBytes);
+        return withStates(byToken(after, Deadlines.PURGE, Deadlines::ofPurge), maxBytes);
     }
 
     public ReplicaStore.Candidates expiredValues(@Nullable Key after, int maxBytes) {
-        return withStates(byToken(after, Deadlines.stubIndex(), Deadlines.STUB, Deadlines::ofStub), maxBytes);
+        return withStates(byToken(after, Deadlines.STUB, Deadlines::ofStub), maxBytes);
     }
 
     public KeyPage expiredItems(KeyRange range, String attribute) {
@@ -55,11 +55,10 @@ public final class DueSearch {
         return new KeyPage(listed, last == null ? null : IndexKeys.name(last));
     }
 
-    private DueKeys byToken(
-            @Nullable Key after, byte[] index, int cause, Function<VersionSet, byte @Nullable []> deadlines) {
+    private DueKeys byToken(@Nullable Key after, int cause, Function<VersionSet, byte @Nullable []> deadlines) {
         byte[] first = after == null ? new byte[0] : StateKeys.after(after);
         DueKeys due = new DueKeys(first, new byte[0], maxKeys, cause, wallMillis);
-        due.searchFile(partition, index);
+        due.searchFile(partition, Deadlines.indexByToken(cause));
         due.searchMemtable(partition.recentByToken(first), deadlines);
         return due;
     }

@@ -16,7 +16,7 @@ public interface SearchedPartition {
     @SuppressWarnings("ArrayRecordComponent")
     record Recent(byte[] key, Supplier<@Nullable VersionSet> state) {}
 
-    /** Walks over the file's entries from this key to the end of its section. It may be empty if none is due. */
+    /** Walks over the file's entries from this key on. It may skip or replace those that are not due. */
     EntryCursor deadlines(byte[] from, int cause, long wallMillis);
 
     Iterator<Recent> recentByToken(byte[] firstRecord);

@@ -3,6 +3,7 @@ package dev.gramme.storage.partition;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
+import dev.gramme.storage.due.DueSlices;
 import dev.gramme.storage.due.SearchedPartition;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
@@ -44,7 +45,7 @@ final class BatchRead implements SearchedPartition {
 
     @Override
     public EntryCursor deadlines(byte[] from, int cause, long wallMillis) {
-        return file != null && file.mayBeDue(cause, wallMillis) ? file.cursor(from, false) : EntryCursor.EMPTY;
+        return file == null ? EntryCursor.EMPTY : DueSlices.of(file, from, cause, wallMillis);
     }
 
     @Override

@@ -1,8 +1,6 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.BulkStore;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.StateFile;
@@ -16,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,7 +78,7 @@ final class IncomingFile implements BulkStore.Incoming {
     }
 
     @Override
-    public boolean check(BiPredicate<Key, VersionSet> keeps, int maxBytes) {
+    public boolean check(BulkStore.Filter keeps, int maxBytes) {
         try {
             return Objects.requireNonNull(contents).check(keeps, maxBytes);
         } catch (RuntimeException failure) {

@@ -1,6 +1,7 @@
 package dev.gramme.storage.run;
 
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateFormat;
@@ -8,6 +9,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -30,6 +33,9 @@ final class BlockRun implements Run {
 
     static final byte[] SUMMARY = {0x7F};
 
+    /** The page of the {@link StateTraits}, which only large runs have. It follows the {@link ParentFilters}. */
+    static final byte[] TRAITS = {END_OF_BLOCKS[0], (byte) 0xFF, (byte) 0xFF};
+
     private static final int MAX_EMPTY_PREFIXES = 8;
     private static final int MAX_EMPTY_PREFIX_BYTES = 256;
 
@@ -42,6 +48,8 @@ final class BlockRun implements Run {
     private final FilterCache cache;
     /** By filter, its handle in the cache; 0 if it was never loaded. Each filter covers one range of tokens. */
     private final AtomicLongArray filterHandles;
+    /** By cause, from the first search that finds the run due. */
+    private final Map<Integer, Deadlines.Slices> slices = new ConcurrentHashMap<>();
     /** Null until a page of records needs them. */
     private volatile @Nullable ParentFilters parents;
     /** The newest first. Threads may overwrite each other's additions, which only costs a read. */
@@ -81,6 +89,13 @@ final class BlockRun implements Run {
         return summary;
     }
 
+    @Nullable
+    StateTraits traits() {
+        return store.checked(() -> Optional.ofNullable(root.root.map.get(root.root, TRAITS))
+                        .map(page -> StateTraits.decode(Bytes.of(page))))
+                .orElse(null);
+    }
+
     @Override
     public boolean has(Section section) {
         return (summary.sections() & 1 << section.ordinal()) != 0;
@@ -90,6 +105,11 @@ final class BlockRun implements Run {
     public boolean mayBeDue(int cause, long wallMillis) {
         Long earliest = summary.earliest().get(Deadlines.groupOf(cause));
         return earliest != null && earliest <= wallMillis;
+    }
+
+    @Override
+    public Deadlines.Slices slices(int cause) {
+        return slices.computeIfAbsent(cause, first -> new Deadlines.Slices(summary));
     }
 
     /** Never reads the file. */

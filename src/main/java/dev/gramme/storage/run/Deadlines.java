@@ -9,6 +9,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,58 @@ public final class Deadlines {
     private static final int GROUPS = 64;
 
     private Deadlines() {}
+
+    /**
+     * Divides a run's purge times or stub times into ranges of about 256 keys, and remembers in memory when each has to
+     * be searched again. A run never changes, so that stays true. Thread-safe.
+     */
+    public static final class Slices {
+        /** Each Bloom filter covers the same number of tokens, so slices are equal parts of the filters' ranges. */
+        private static final int PER_FILTER = 8;
+
+        private final RunSummary run;
+        private final AtomicLongArray earliest;
+
+        Slices(RunSummary run) {
+            this.run = run;
+            this.earliest = new AtomicLongArray(Math.max(1, PER_FILTER * run.filterStarts().length));
+        }
+
+        public int count() {
+            return earliest.length();
+        }
+
+        /** The lowest token of the slice. It ends where the next one begins, and may be empty. */
+        public long first(int slice) {
+            if (slice == 0) {
+                return 0;
+            }
+            long[] starts = run.filterStarts();
+            int filter = slice / PER_FILTER;
+            long end = filter + 1 < starts.length ? starts[filter + 1] : run.lastToken();
+            return starts[filter] + Long.divideUnsigned(end - starts[filter], PER_FILTER) * (slice % PER_FILTER);
+        }
+
+        /** The slice that covers the token. */
+        public int of(long token) {
+            int slice = Long.compareUnsigned(token, run.lastToken()) > 0
+                    ? count() - 1
+                    : PER_FILTER * Math.max(0, run.filterOf(token));
+            while (slice + 1 < count() && Long.compareUnsigned(first(slice + 1), token) <= 0) {
+                slice++;
+            }
+            return slice;
+        }
+
+        /** No key of the slice is due before this time; 0 until the slice has been searched. */
+        public long earliestMillis(int slice) {
+            return earliest.get(slice);
+        }
+
+        public void setEarliestMillis(int slice, long millis) {
+            earliest.set(slice, millis);
+        }
+    }
 
     /** The cause of the time in an item's attribute. */
     public static int causeOf(String bucket, String attribute) {
@@ -73,6 +126,16 @@ public final class Deadlines {
     /** The bytes that precede the keys of the {@link #STUB} deadlines. No bucket's name begins with a zero. */
     public static byte[] stubIndex() {
         return Section.ITEM_TIMES.key(new byte[1]);
+    }
+
+    /** The bytes that precede the keys of the {@link #PURGE} or {@link #STUB} deadlines, which begin with a token. */
+    public static byte[] indexByToken(int cause) {
+        return cause == PURGE ? Section.PURGE_TIMES.start() : stubIndex();
+    }
+
+    /** The time in an entry of an {@linkplain #indexByToken index by token}, which has a single deadline. */
+    public static long millisOf(byte[] deadline) {
+        return ByteBuffer.wrap(deadline).getLong(Integer.BYTES);
     }
 
     /** Returns the key of an entry in the index that begins with these bytes. */

@@ -1,19 +1,23 @@
 package dev.gramme.storage.run;
 
 import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * alternates the place of a page (map and key) with the page's contents, which are stored unchanged. The last piece
  * ends with the manifest, which makes the runs valid.
  *
- * <p>After the last piece, {@link #check} reads every state, and removes those that this node must not keep. Not
- * thread-safe.
+ * <p>After the last piece, {@link #check} reads the states, and removes those that this node must not keep. It skips a
+ * run if its {@link StateTraits} show that there are none, and its size shows that no page is missing. Not thread-safe.
  */
 public final class FileImport {
     private final FileCopy copy;
@@ -32,7 +36,11 @@ public final class FileImport {
     /** By the number of their map. Small runs share a commit, because each commit costs an fsync. */
     private final SortedMap<Integer, PendingPages> pending = new TreeMap<>();
 
-    private EntryCursor unchecked = EntryCursor.EMPTY;
+    /** By the number of a map, the size of its pages, as the run's summary or the manifest counts it. */
+    private final Map<Integer, Long> receivedBytes = new HashMap<>();
+
+    /** Null until the check begins. */
+    private @Nullable EntryCursor unchecked;
 
     /** The imported contents. It need not be closed, because the whole file is closed in the end. */
     private @Nullable Snapshot imported;
@@ -53,9 +61,9 @@ public final class FileImport {
             commit(empty -> manifest(new ByteReader(parts.getLast())));
             Snapshot whole = file.snapshot();
             imported = whole;
-            EntryCursor states = whole.cursor(Section.STATES.start(), false);
-            EntryCursor records = whole.cursor(Section.RECORDS.start(), false);
-            unchecked = () -> states.next() instanceof RunEntry state ? state : records.next();
+            keys = whole.buckets("", Integer.MAX_VALUE).stream()
+                    .mapToLong(BucketPage.BucketSize::keys)
+                    .sum();
         }
     }
 
@@ -65,7 +73,13 @@ public final class FileImport {
         if (pendingBytes > 0 && pendingBytes + page.size() > PendingPages.PIECE_BYTES) {
             commit(UnaryOperator.identity());
         }
-        pending.computeIfAbsent(place.map(), this::writer).add(place.key().array(), page.array());
+        byte[] key = place.key().array();
+        pending.computeIfAbsent(place.map(), this::writer).add(key, page.array());
+        if (place.map() == FileExport.VALUES) {
+            receivedBytes.merge(place.map(), (long) page.size(), Long::sum);
+        } else if (!Arrays.equals(key, BlockRun.SUMMARY)) {
+            receivedBytes.merge(place.map(), PendingPages.storedBytes(key, page.array()), Long::sum);
+        }
     }
 
     private PendingPages writer(int map) {
@@ -95,31 +109,56 @@ public final class FileImport {
      * Reads about {@code maxBytes} more of the imported states, and removes the keys that {@code keeps} rejects.
      * Returns whether all have been read.
      */
-    public boolean check(BiPredicate<Key, VersionSet> keeps, int maxBytes) {
+    public boolean check(BulkStore.Filter keeps, int maxBytes) {
         Snapshot whole = Objects.requireNonNull(imported, "the last piece is missing");
+        unchecked = unchecked == null ? statesToCheck(whole, keeps) : unchecked;
         for (long bytes = 0; bytes < maxBytes; ) {
             RunEntry entry = unchecked.next();
             if (entry == null) {
                 return true;
             }
             bytes += entry.key().length + entry.stateBytes();
-            if (entry.isRemoval() || entry.isHeader()) {
-                continue;
-            }
-            Key key = entry.section() == Section.STATES
-                    ? StateKeys.key(entry.name())
-                    : IndexKeys.key(entry.name(), file.partitions());
-            if (keeps.test(key, whole.state(entry))) {
-                keys++;
-            } else {
-                copy.add(StateKeys.of(key), MemtableEntry.of(null));
+            if (!entry.isRemoval() && !entry.isHeader()) {
+                check(entry, whole, keeps);
             }
         }
         return false;
     }
 
-    /** The number of keys that {@link #check} has kept. */
+    private EntryCursor statesToCheck(Snapshot whole, BulkStore.Filter keeps) {
+        Manifest manifest = whole.manifest();
+        boolean hasAllValues = receivedBytes.getOrDefault(FileExport.VALUES, 0L) == manifest.valueBytes();
+        List<BlockRun> runs = new ArrayList<>();
+        for (int map = 1; map <= manifest.runs().size(); map++) {
+            BlockRun run = manifest.runs().get(map - 1);
+            boolean isComplete = hasAllValues
+                    && receivedBytes.getOrDefault(map, 0L) == run.summary().storedBytes();
+            if (!(isComplete && run.traits() instanceof StateTraits traits && keeps.keepsAll(traits))) {
+                runs.add(run);
+            }
+        }
+        EntryCursor states = MergingCursor.over(runs, Section.STATES.start(), false);
+        EntryCursor records = MergingCursor.over(runs, Section.RECORDS.start(), false);
+        return () -> states.next() instanceof RunEntry state ? state : records.next();
+    }
+
+    /** A skipped run may have replaced the entry, whose large values are then gone. So the newest one decides. */
+    private void check(RunEntry entry, Snapshot whole, BulkStore.Filter keeps) {
+        Key key = entry.section() == Section.STATES
+                ? StateKeys.key(entry.name())
+                : IndexKeys.key(entry.name(), file.partitions());
+        if (entry.kind() == RunEntry.Kind.PLAIN && keeps.test(key, whole.state(entry))) {
+            return;
+        }
+        byte[] record = StateKeys.of(key);
+        if (whole.read(record) instanceof VersionSet newest && !keeps.test(key, newest)) {
+            copy.add(record, MemtableEntry.of(null));
+            keys--;
+        }
+    }
+
+    /** About how many keys with a value {@link #check} has kept. It is 1 for a copy of tombstones. */
     public long keys() {
-        return keys;
+        return Math.max(1, keys);
     }
 }

@@ -33,7 +33,7 @@ final class PendingPages {
         this.map = map;
     }
 
-    /** About how much of the file a page takes. */
+    /** About how much of the file a page takes. A bulk copy compares the sum with the one in the summary of the run. */
     static long storedBytes(byte[] key, byte[] value) {
         return PAGE_OVERHEAD_BYTES + 2L * key.length + value.length;
     }

@@ -37,6 +37,11 @@ public sealed interface Run permits BlockRun, OldTree {
      */
     boolean mayBeDue(int cause, long wallMillis);
 
+    /** The slices of the run's index for purges or for stubs; null if it has no such index. */
+    default Deadlines.@Nullable Slices slices(int cause) {
+        return null;
+    }
+
     /** Walks from a key upwards, or over the keys below it downwards, to the end of that key's section. */
     EntryCursor cursor(byte[] from, boolean backwards);
 

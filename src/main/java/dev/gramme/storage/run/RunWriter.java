@@ -2,7 +2,9 @@ package dev.gramme.storage.run;
 
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.storage.compression.Compression;
+import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFormat;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -27,6 +29,9 @@ final class RunWriter {
     private static final int MIN_STRETCH_ENTRIES = 128;
     /** After so many adjacent blocks of one input, it is worth one short block to get in step with that input. */
     private static final int MIN_STREAK_BLOCKS = 8;
+
+    /** A smaller run is quickly read, and gets no {@link StateTraits}. */
+    private static final int MIN_BYTES_FOR_TRAITS = 256 << 10;
 
     private final RunFile file;
     private final long id;
@@ -60,6 +65,9 @@ final class RunWriter {
     private int sections;
 
     private long weight;
+
+    /** Null if a state could not be decoded. */
+    private @Nullable StateTraits traits = new StateTraits();
 
     RunWriter(RunFile file) {
         this.file = file;
@@ -118,6 +126,9 @@ final class RunWriter {
         }
         lastKey = entry.key();
         weight += entry.weight();
+        if (entry.weight() > 0 && !entry.isRemoval()) {
+            addTraits(entry);
+        }
         if (section == Section.STATES) {
             addToken(entry.token());
             digests.add(entry);
@@ -139,6 +150,20 @@ final class RunWriter {
     private byte[] packBlock() {
         byte[] stored = lastSource == null ? null : lastSource.packedIfEqual(block);
         return stored == null ? compression.pack(block.array(), block.size()) : stored;
+    }
+
+    private void addTraits(RunEntry state) {
+        try {
+            if (traits != null) {
+                traits.add(
+                        state.kind() == RunEntry.Kind.SPLIT
+                                ? SplitState.withoutLargeParts(state.value())
+                                : new MemtableEntry(state.value()).state());
+            }
+        } catch (RuntimeException undecodable) {
+            // Readers of this key report the damage. It must not keep its neighbours from being written.
+            traits = null;
+        }
     }
 
     private void endBlock(byte[] nextStart) {
@@ -205,6 +230,9 @@ final class RunWriter {
         endFilter();
         parents.finish();
         sections |= digests.hasPages() ? RunSummary.DIGEST_PAGES : 0;
+        if (traits != null && pages.totalBytes() >= MIN_BYTES_FOR_TRAITS) {
+            pages.add(BlockRun.TRAITS, traits.encode().array());
+        }
         RunSummary summary = new RunSummary(
                 sections, pages.totalBytes(), weight, filterStarts.build().toArray(), lastToken, earliest);
         pages.add(BlockRun.SUMMARY, summary.encode());

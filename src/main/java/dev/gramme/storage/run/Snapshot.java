@@ -220,6 +220,11 @@ public final class Snapshot implements AutoCloseable {
                 runs.stream().filter(run -> run.mayContain(token)).toList(), Section.STATES.key(firstRecord), false);
     }
 
+    /** As {@link #cursor}, over ascending cursors of some of the runs, the newest first. */
+    public EntryCursor merged(List<EntryCursor> ofRuns) {
+        return countingRemovals(new MergingCursor(ofRuns, false));
+    }
+
     private EntryCursor countingRemovals(EntryCursor merged) {
         return () -> {
             RunEntry next = merged.next();

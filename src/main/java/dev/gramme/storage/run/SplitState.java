@@ -85,6 +85,13 @@ final class SplitState {
         return withParts(state, parts.iterator());
     }
 
+    /** Returns the state with empty bytes in the place of its large parts. */
+    static VersionSet withoutLargeParts(byte[] split) {
+        ByteReader in = reader(split);
+        readReferences(in);
+        return StateCodec.read(in);
+    }
+
     /** Returns the state with stubs, if that form is stored and all its values had expired by {@code wallMillis}. */
     static Optional<VersionSet> stubs(byte[] split, long wallMillis) {
         ByteReader in = reader(split);

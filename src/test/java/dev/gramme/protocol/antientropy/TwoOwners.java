@@ -46,7 +46,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -404,7 +403,7 @@ public final class TwoOwners {
         }
 
         @Override
-        public BiPredicate<Key, VersionSet> plainStates(long wallMillis) {
+        public BulkStore.Filter plainStates(long wallMillis) {
             return (key, state) -> false;
         }
     }

@@ -16,6 +16,8 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.dataplane.PlainStates;
+import dev.gramme.protocol.replica.StateTraits;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +51,24 @@ class PlainStatesTest {
     @Test
     void a_version_that_the_clock_has_not_passed_needs_a_merge() {
         assertFalse(new PlainStates(2, WRITTEN_MILLIS).test(KEY, STATE));
+    }
+
+    private static StateTraits traits(VersionSet... states) {
+        StateTraits traits = new StateTraits();
+        List.of(states).forEach(traits::add);
+        return StateTraits.decode(traits.encode());
+    }
+
+    @Test
+    void traits_vouch_for_states_only_if_none_of_them_may_need_a_merge() {
+        VersionSet withOwnDot =
+                new VersionSet(STATE.context().withDot(new Dot(2, 9)), STATE.siblings(), STATE.replaced());
+
+        assertTrue(PLAIN.keepsAll(traits(STATE)));
+        assertFalse(new PlainStates(1, WRITTEN_MILLIS + 1).keepsAll(traits(STATE)));
+        assertFalse(new PlainStates(2, WRITTEN_MILLIS).keepsAll(traits(STATE, VersionSet.EMPTY)));
+        assertFalse(PLAIN.keepsAll(traits(withOwnDot, STATE)));
+        assertFalse(PLAIN.keepsAll(traits(strong(null, Bytes.EMPTY), STATE)));
     }
 
     @Test

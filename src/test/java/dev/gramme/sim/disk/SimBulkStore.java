@@ -10,6 +10,7 @@ import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import java.util.HashSet;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Bulk copies between simulated disks, with one key in each piece. Every partition with a key counts as large. */
@@ -112,8 +112,12 @@ public final class SimBulkStore implements BulkStore {
         }
 
         @Override
-        public boolean check(BiPredicate<Key, VersionSet> keeps, int maxBytes) {
-            states.entrySet().removeIf(entry -> !keeps.test(entry.getKey(), entry.getValue()));
+        public boolean check(Filter keeps, int maxBytes) {
+            StateTraits traits = new StateTraits();
+            states.values().forEach(traits::add);
+            if (!keeps.keepsAll(StateTraits.decode(traits.encode()))) {
+                states.entrySet().removeIf(entry -> !keeps.test(entry.getKey(), entry.getValue()));
+            }
             return random.chance(0.7);
         }
 
