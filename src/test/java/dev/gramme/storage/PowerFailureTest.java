@@ -320,7 +320,10 @@ class PowerFailureTest {
             }
             if (storage.store().hasFile(partition)) {
                 RunEntry first = Fixture.partitionFiles(storage)
-                        .query(partition, file -> file.digests(new byte[0]).next());
+                        .query(
+                                partition,
+                                file -> file.digests(new byte[0], token -> false)
+                                        .next());
                 hasReadDigestPage |= first != null && first.isHeader();
             }
         }

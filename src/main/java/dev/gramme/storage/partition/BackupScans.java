@@ -41,7 +41,7 @@ final class BackupScans {
 
         @Override
         public EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
-            return file.digests(firstRecord);
+            return file.digests(firstRecord, token -> endsBefore(Key.positionBefore(token)));
         }
 
         @Override

@@ -30,7 +30,7 @@ final class LeafPageBuilder implements PartitionScan.PageBuilder<Message.Leaf> {
 
     @Override
     public EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
-        return file.digests(firstRecord);
+        return file.digests(firstRecord, token -> endsBefore(Key.positionBefore(token)));
     }
 
     @Override

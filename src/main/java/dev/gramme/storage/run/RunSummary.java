@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 
 /**
  * The facts about one sorted run (an SSTable within a partition's file) that stay in memory while the file is open.
@@ -56,6 +57,13 @@ record RunSummary(
             earliest.put(in.u8("a group"), in.int64("a deadline"));
         }
         return new RunSummary(sections, storedBytes, weight, filterStarts, lastToken, earliest);
+    }
+
+    /** Whether the run's tokens reach into the range from {@code first} up to those that are beyond it. */
+    boolean overlaps(long first, LongPredicate isBeyond) {
+        return filterStarts.length > 0
+                && Long.compareUnsigned(first, lastToken) <= 0
+                && (Long.compareUnsigned(filterStarts[0], first) <= 0 || !isBeyond.test(filterStarts[0]));
     }
 
     /** The number of the filter that covers the token; -1 if the token lies outside the run. */

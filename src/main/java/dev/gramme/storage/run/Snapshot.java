@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -203,11 +204,20 @@ public final class Snapshot implements AutoCloseable {
         return countingRemovals(MergingCursor.over(runs, from, backwards));
     }
 
-    /** As {@link #cursor} over the states, but may return only their headers: see {@link DigestPages}. */
-    public EntryCursor digests(byte[] firstRecord) {
+    /**
+     * As {@link #cursor} over the states, but may return only their headers: see {@link DigestPages}.
+     *
+     * @param isBeyond whether the caller stops before this later token. Runs that begin there are not read
+     */
+    public EntryCursor digests(byte[] firstRecord, LongPredicate isBeyond) {
         byte[] from = Section.STATES.key(firstRecord);
-        return countingRemovals(
-                new MergingCursor(runs.stream().map(run -> run.digests(from)).toList(), false));
+        long firstToken = StateKeys.token(Arrays.copyOf(firstRecord, Long.BYTES));
+        List<EntryCursor> cursors = runs.stream()
+                .filter(run ->
+                        !(run instanceof BlockRun blocks) || blocks.summary().overlaps(firstToken, isBeyond))
+                .map(run -> run.digests(from))
+                .toList();
+        return countingRemovals(new MergingCursor(cursors, false));
     }
 
     /**
@@ -235,7 +245,7 @@ public final class Snapshot implements AutoCloseable {
         };
     }
 
-    /** As {@link #cursor} over the states. It also checks each run's Bloom filters and pages of digests against them. */
+    /** As {@link #cursor} over the states. It also checks each run's Bloom filters and pages of digests. */
     public EntryCursor checkedStates(byte[] firstRecord) {
         List<EntryCursor> cursors = new ArrayList<>();
         for (Run run : runs) {

@@ -96,6 +96,20 @@ class DigestPagesTest {
         assertThat(ofLeaves / changed.size()).isLessThan(RUNS * 1_500);
     }
 
+    @Test
+    void the_digests_of_a_leaf_come_only_from_the_runs_that_reach_into_it() {
+        IntStream.range(0, 3).forEach(run -> Fixture.flushRun(storage, IntStream.of(run), 1_000, run + 1));
+
+        for (Key key : Fixture.digests(storage, 0, 1 << 20).keySet()) {
+            long before = storage.fileStatus().reads();
+            assertThat(storage.merkleTrees()
+                            .keys(0, MerkleTree.leafOf(key.token(), 1), null, 10)
+                            .entries())
+                    .hasSize(1);
+            assertThat(storage.fileStatus().reads() - before).isEqualTo(1);
+        }
+    }
+
     /** @param valueBytes by the key's position in token order; 0 for a removal */
     private static Batch batch(long counter, IntUnaryOperator valueBytes) {
         Batch batch = new Batch();
@@ -151,7 +165,7 @@ class DigestPagesTest {
         try (Snapshot snapshot = file.snapshot()) {
             for (int i = -1; i < KEYS.size(); i += 7) {
                 byte[] first = i < 0 ? new byte[0] : StateKeys.after(KEYS.get(i));
-                assertThat(digestsOf(snapshot.digests(first)))
+                assertThat(digestsOf(snapshot.digests(first, token -> false)))
                         .isEqualTo(digestsOf(snapshot.cursor(Section.STATES.key(first), false)))
                         .isEqualTo(digestsOf(snapshot.checkedStates(first)));
             }
