@@ -225,7 +225,9 @@ public final class HintDelivery {
         }
         if (taken > 0) {
             // Hurried batches would use up the rate of all other background work.
-            context.budget().used(isHurried ? 0 : bytes, event.nanos());
+            if (!isHurried) {
+                context.budget().used(bytes, event.nanos());
+            }
             deliveries.took(id);
             deliveredLast = true;
         }
