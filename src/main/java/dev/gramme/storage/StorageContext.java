@@ -2,11 +2,11 @@ package dev.gramme.storage;
 
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.InnerPageCache;
 import dev.gramme.storage.file.MarkedVersions;
 import dev.gramme.storage.file.UnavailableFiles;
 import dev.gramme.storage.file.WriteBuffers;
-import dev.gramme.storage.run.FilterCache;
 import java.nio.file.Path;
 
 /**

@@ -2,6 +2,7 @@ package dev.gramme.storage.run;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.replica.StateTraits;
+import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateFormat;

@@ -99,7 +99,7 @@ public final class FileImport {
     private Manifest manifest(ByteReader in) {
         List<BlockRun> runs = new ArrayList<>();
         for (int left = in.count("runs", Integer.MAX_VALUE); left > 0; left--) {
-            // The ids of an empty file begin at 1, like the numbers of the maps.
+            // The ids of runs in an empty file begin at 1, like the numbers of the maps.
             runs.add(new BlockRun(file.store(), file.newRunId(), file.filters()));
         }
         return new Manifest(runs, in.int64("a weight"), in.varint("an id"), in.varint("a size"));

@@ -3,6 +3,7 @@ package dev.gramme.storage.run;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.OldLeaves;
 import dev.gramme.storage.file.StateFile;
 import java.util.List;

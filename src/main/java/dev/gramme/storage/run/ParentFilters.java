@@ -4,6 +4,8 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Hashes;
+import dev.gramme.storage.file.BloomFilter;
+import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.IndexKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

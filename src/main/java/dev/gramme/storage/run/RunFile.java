@@ -3,6 +3,7 @@ package dev.gramme.storage.run;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.MarkedVersions;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;

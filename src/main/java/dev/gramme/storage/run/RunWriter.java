@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.storage.compression.Compression;
+import dev.gramme.storage.file.BloomFilter;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFormat;
 import java.util.Arrays;

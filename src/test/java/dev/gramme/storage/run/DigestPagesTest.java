@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** The pages of digests save reads, take little space, and always agree with the states. */
 class DigestPagesTest {
     private static final int RUNS = 7;
     private static final List<Key> KEYS = IntStream.range(0, 400)

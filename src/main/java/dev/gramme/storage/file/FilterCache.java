@@ -1,4 +1,4 @@
-package dev.gramme.storage.run;
+package dev.gramme.storage.file;
 
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.StampedLock;
@@ -17,7 +17,7 @@ public final class FilterCache {
     private static final int MAX_ARRAY_BYTES = 1 << 20;
     private static final int LENGTH_BITS = 12;
 
-    enum Answer {
+    public enum Answer {
         ABSENT,
         MAYBE,
         NOT_CACHED
@@ -39,7 +39,7 @@ public final class FilterCache {
     }
 
     /** Returns a handle, which consists of the filter's position and length. */
-    long add(byte[] filter) {
+    public long add(byte[] filter) {
         long sequenceNumber = lock.writeLock();
         try {
             long left = arrayBytes - end % arrayBytes;
@@ -57,7 +57,7 @@ public final class FilterCache {
     }
 
     /** Whether a filter lets the token pass. If it is not cached, this reads it and updates its handle. */
-    boolean askOrLoad(AtomicLongArray handles, int filter, long token, Supplier<byte[]> read) {
+    public boolean askOrLoad(AtomicLongArray handles, int filter, long token, Supplier<byte[]> read) {
         Answer answer = ask(handles.get(filter), token);
         if (answer != Answer.NOT_CACHED) {
             return answer == Answer.MAYBE;
@@ -67,7 +67,7 @@ public final class FilterCache {
         return BloomFilter.mayContain(bits, 0, bits.length, token);
     }
 
-    Answer ask(long handle, long token) {
+    public Answer ask(long handle, long token) {
         long sequenceNumber = lock.tryOptimisticRead();
         Answer answer = probe(handle, token);
         if (lock.validate(sequenceNumber)) {

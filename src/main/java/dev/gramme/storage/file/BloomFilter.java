@@ -1,11 +1,11 @@
-package dev.gramme.storage.run;
+package dev.gramme.storage.file;
 
 import dev.gramme.model.version.Hashes;
 
 /** A Bloom filter over tokens, with double hashing. About one absent token in 270 passes it. */
-final class BloomFilter {
+public final class BloomFilter {
     /** The most tokens in one filter. A larger run has several, so that each takes little memory to write or read. */
-    static final int MAX_TOKENS = 2_048;
+    public static final int MAX_TOKENS = 2_048;
 
     private static final int BITS_PER_TOKEN = 12;
     private static final int PROBES = 6;
@@ -15,7 +15,7 @@ final class BloomFilter {
 
     private BloomFilter() {}
 
-    static byte[] of(long[] tokens, int count) {
+    public static byte[] of(long[] tokens, int count) {
         byte[] filter = new byte[Math.max(MIN_BYTES, count * BITS_PER_TOKEN / Byte.SIZE)];
         for (int i = 0; i < count; i++) {
             long hash = Hashes.mix(tokens[i]);
