@@ -20,6 +20,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -52,6 +54,8 @@ public final class HintFile {
 
     /** The compaction in progress. */
     private @Nullable HintCopy copy;
+    /** Lets checkpoints and the parts of a copy take turns. This object's lock, which is taken second, is not fair. */
+    private final Lock turns = new ReentrantLock(/* fair= */ true);
 
     private volatile long liveBytes;
     private volatile long records;
@@ -282,7 +286,16 @@ public final class HintFile {
     }
 
     /** Writes these changes to the file, and fsyncs them. */
-    synchronized void write(Iterable<PackedMap.Entry> changes) {
+    void write(Iterable<PackedMap.Entry> changes) {
+        turns.lock();
+        try {
+            writeNow(changes);
+        } finally {
+            turns.unlock();
+        }
+    }
+
+    private synchronized void writeNow(Iterable<PackedMap.Entry> changes) {
         StateFile file = openNow();
         boolean stored = false;
         try {
@@ -360,16 +373,21 @@ public final class HintFile {
     private boolean copyAndReplace(StateFile file, HintCopy running, StoreCopy.Pace pace) throws IOException {
         long bytes;
         do {
-            synchronized (this) {
-                // A failed write closes the file, and may have left its changes in the copy.
-                if (open != file) {
-                    return false;
+            turns.lock();
+            try {
+                synchronized (this) {
+                    // A failed write closes the file, and may have left its changes in the copy.
+                    if (open != file) {
+                        return false;
+                    }
+                    bytes = running.copyPart();
+                    if (running.isComplete()) {
+                        replace(file, running);
+                        return true;
+                    }
                 }
-                bytes = running.copyPart();
-                if (running.isComplete()) {
-                    replace(file, running);
-                    return true;
-                }
+            } finally {
+                turns.unlock();
             }
         } while (pace.goesOn(bytes));
         return false;

@@ -16,11 +16,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +87,13 @@ class HintCopyTest {
         assertThat(storage.status().damage()).isEmpty();
     }
 
+    private static void runUntilItWaits(Thread thread) {
+        thread.start();
+        while (thread.getState() == Thread.State.RUNNABLE) {
+            Thread.yield();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_copy_ends_with_the_changes_of_the_checkpoints_between_its_parts(boolean isMarked) throws IOException {
@@ -108,6 +117,31 @@ class HintCopyTest {
         disk.failPower(directory);
         open();
         check();
+    }
+
+    @RepeatedTest(3)
+    void a_checkpoint_waits_for_one_part_of_a_copy_that_never_pauses() throws Exception {
+        for (int number = 0; number < 8; number++) {
+            set(number, 1_100_000);
+        }
+        checkpoint();
+        HintFile file = Fixture.hintFile(storage);
+        Thread writer = new Thread(() -> file.write(List.of()));
+        StringBuffer order = new StringBuffer();
+        disk.forcing = name -> {
+            if (name.contains("hints.mv")) {
+                order.append(Thread.currentThread() == writer ? 'w' : 'c');
+            }
+            if (name.endsWith(".new") && writer.getState() == Thread.State.NEW) {
+                runUntilItWaits(writer);
+            }
+            return null;
+        };
+
+        assertThat(file.compact(bytes -> true)).isTrue();
+        writer.join();
+
+        assertThat(order).startsWith("cw");
     }
 
     @Test
