@@ -339,8 +339,8 @@ public final class HintFile {
         return records;
     }
 
-    /** Whether the file is open, and {@code times} as large as its live data. */
-    public boolean isWorthCompacting(double times) {
+    /** Whether the file is open, and {@code times} as large as its live data. It waits for a write in progress. */
+    public synchronized boolean isWorthCompacting(double times) {
         StateFile file = open;
         return file != null && StoreCopy.isWorthwhile(file.bytes(), liveBytes, times);
     }

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -142,6 +143,23 @@ class HintCopyTest {
         writer.join();
 
         assertThat(order).startsWith("cw");
+    }
+
+    @Test
+    void a_write_in_progress_does_not_look_like_garbage() throws Exception {
+        FutureTask<Boolean> isDue =
+                new FutureTask<>(() -> Fixture.hintFile(storage).isWorthCompacting(2));
+        disk.forcing = name -> {
+            if (name.equals("hints.mv")) {
+                runUntilItWaits(new Thread(isDue));
+            }
+            return null;
+        };
+
+        set(0, 200_000);
+        checkpoint();
+
+        assertThat(isDue.get()).isFalse();
     }
 
     @Test
