@@ -126,7 +126,11 @@ final class IncomingFile implements BulkStore.Incoming {
             bytes = catchUp(complete);
         }
         synchronized (files.lock(partition)) {
-            catchUp(complete);
+            if (files.existing(partition) instanceof RunFile file) {
+                try (Snapshot snapshot = file.snapshot()) {
+                    complete.catchUpWithoutMerges(snapshot);
+                }
+            }
             StateFile.FileVersion own = files.known().fileVersion(partition);
             StateFile.FileVersion fileVersion = complete.finish(own == null ? StateFile.FileVersion.UNKNOWN : own);
             if (states.hidesFile(partition) || !conditions().equals(decided)) {

@@ -79,7 +79,7 @@ final class PartitionCopy {
             while (true) {
                 synchronized (open.lock(partition)) {
                     if (beginRound()) {
-                        catchUp(copy, Progress.unpaced());
+                        catchUpUnderLock(copy);
                         return replaceBy(copy);
                     }
                 }
@@ -105,6 +105,14 @@ final class PartitionCopy {
             copy.catchUp(source.snapshot(), progress);
         } else {
             copy.append(source, progress);
+        }
+    }
+
+    private void catchUpUnderLock(FileCopy copy) {
+        if (rebuilds) {
+            copy.catchUpWithoutMerges(source.snapshot());
+        } else {
+            copy.append(source, Progress.unpaced());
         }
     }
 

@@ -94,6 +94,15 @@ public final class FileCopy implements AutoCloseable {
      * @return the size of those states
      */
     public long catchUp(Snapshot original, Progress progress) {
+        return catchUp(original, progress, /* merges= */ true);
+    }
+
+    /** As {@link #catchUp}, for the round that holds a lock. It begins no merge, which could take as long as a copy. */
+    public void catchUpWithoutMerges(Snapshot original) {
+        catchUp(original, Progress.unpaced(), /* merges= */ false);
+    }
+
+    private long catchUp(Snapshot original, Progress progress, boolean merges) {
         List<Run> lacking = new ArrayList<>(original.runs());
         while (!lacking.isEmpty() && copiedRuns.contains(lacking.getLast())) {
             lacking.removeLast();
@@ -102,7 +111,7 @@ public final class FileCopy implements AutoCloseable {
         EntryCursor entries = MergingCursor.over(lacking, Section.STATES.start(), false);
         for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
             MemtableEntry state = original.encoded(entry);
-            if (add(entry.name(), state)) {
+            if (add(entry.name(), state) && merges) {
                 copy.merge(progress);
             }
             progress.advance(entry.key().length + state.bytes().length);
