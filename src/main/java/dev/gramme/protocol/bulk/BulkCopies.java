@@ -27,6 +27,11 @@ public final class BulkCopies {
             return false;
         }
 
+        /** Whether nobody waits for the copy any more, so that it ends as soon as its source is down. */
+        default boolean isAbandoned() {
+            return false;
+        }
+
         /** @param keys in the installed copy; 0 if there is none */
         void ended(long keys, EventContext event);
     }
@@ -110,6 +115,11 @@ public final class BulkCopies {
     public boolean isCopying(int partition) {
         BulkCopy copy = active.get(partition);
         return copy != null && !copy.isOver();
+    }
+
+    /** Whether the partial file of a copy is being deleted. Another copy may be possible in a moment. */
+    public boolean isClosing(int partition) {
+        return active.get(partition) instanceof BulkCopy copy && copy.isClosing();
     }
 
     public boolean isBusy() {

@@ -124,6 +124,10 @@ final class BulkCopy implements Requester {
         return (int) Math.min(MAX_PATIENCE_MILLIS, MIN_PATIENCE_MILLIS + copiedBytes / BYTES_PER_PATIENCE_MILLI);
     }
 
+    boolean isClosing() {
+        return step == Step.CLOSING;
+    }
+
     boolean isOver() {
         return step == Step.OVER;
     }
@@ -151,10 +155,11 @@ final class BulkCopy implements Requester {
         if (step != Step.READY_TO_ASK && step != Step.READY_TO_CHECK) {
             return;
         }
-        if (listener.needsSource() && !event.cluster().view().isReadable(route.from)) {
+        boolean isSourceDown = !event.cluster().view().isReadable(route.from);
+        if (isSourceDown && listener.needsSource()) {
             patienceEndsNanos = event.nanosIn(patienceMillis(receivedBytes));
         }
-        if (!isWanted(event)) {
+        if (!isWanted(event) || (isSourceDown && listener.isAbandoned())) {
             giveUp(event);
         } else if (isPossible(event.cluster().view()) && backoff.isDue(event.nanos()) && budget.isOpen(event.nanos())) {
             if (step == Step.READY_TO_ASK) {

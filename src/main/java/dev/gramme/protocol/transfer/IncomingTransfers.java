@@ -145,7 +145,10 @@ public final class IncomingTransfers {
     private void startTransfers(EventContext event) {
         Proposal.Id id = proposal;
         Topology topology = event.cluster().view().topology();
-        while (id != null && active.size() < pullsAtOnce && !queue.isEmpty()) {
+        while (id != null
+                && active.size() < pullsAtOnce
+                && !queue.isEmpty()
+                && !bulkCopies.isClosing(queue.element())) {
             int partition = queue.remove();
             List<NodeId> sources = event.cluster().view().sources(partition, self);
             if (sources.isEmpty()) {
@@ -215,19 +218,24 @@ public final class IncomingTransfers {
 
         @Override
         public void received(long bytes, EventContext event) {
-            if (!isAbandoned(transfer)) {
+            if (!isAbandoned()) {
                 transfer.progressed(bytes, event);
             }
         }
 
         @Override
         public boolean needsSource() {
-            return !isAbandoned(transfer);
+            return true;
+        }
+
+        @Override
+        public boolean isAbandoned() {
+            return IncomingTransfers.this.isAbandoned(transfer);
         }
 
         @Override
         public void ended(long keys, EventContext event) {
-            if (!isAbandoned(transfer)) {
+            if (!isAbandoned()) {
                 transfer.bulkCopyEnded(keys);
                 proceed(transfer, event);
             }

@@ -9,7 +9,9 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.replica.BulkStore;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +86,20 @@ class PausedSourceTest extends TransferFixture implements BulkStore {
         nodes.pause(3_600_000);
         pass(1_000);
         nodes.start(source);
+
+        expectInstalled(PIECES_BEFORE_PAUSE + PIECES);
+    }
+
+    @Test
+    void a_copy_starts_over_with_another_owner_when_its_source_is_removed_by_force() {
+        nodes.down(source);
+        pass(20_000);
+        four.proposal = four.proposal.without(new TreeSet<>(List.of(source)));
+        nodes.heal();
+        BitSet received = received();
+        nodes.ids.stream()
+                .filter(node -> !node.equals(source))
+                .forEach(node -> four.setPhase(node, Phase.PREPARED, true, received));
 
         expectInstalled(PIECES_BEFORE_PAUSE + PIECES);
     }
