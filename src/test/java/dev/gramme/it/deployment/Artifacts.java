@@ -44,7 +44,8 @@ final class Artifacts {
                 throw new UncheckedIOException(e);
             }
             // The fixture leaves out Netty's native libraries, but TLS needs one of their classes.
-            Host.HERE.run("cp target/quarkus-app/lib/main/*native-unix-common* '" + released + "/target/quarkus-app/lib/main'");
+            Host.HERE.run("cp target/quarkus-app/lib/main/*native-unix-common* '" + released
+                    + "/target/quarkus-app/lib/main'");
             Host.HERE.after("cd '" + released + "'").run("""
                     printf '#!/bin/sh\\ntouch "$2/gramme.jvm"\\n' > src/main/packages/start-cache.sh
                     printf 'gramme\\ndeploy/systemd\\n' > .ci/release/contents.txt
@@ -57,14 +58,18 @@ final class Artifacts {
     /** @param kind native, native-micro or jvm */
     static String image(String kind) {
         String build = Manual.DEPLOYMENT.command("docker build").replace("native", kind);
-        once(kind, () -> Platforms.workstation().after("cd '" + checkout() + "'").run(build));
+        once(
+                kind,
+                () -> Platforms.workstation().after("cd '" + checkout() + "'").run(build));
         return "gramme:" + kind;
     }
 
     static String releasedImage() {
-        once(RELEASED_IMAGE, () -> Platforms.workstation()
-                .after("cd '" + released() + "'")
-                .run("docker build -f src/main/docker/Dockerfile.jvm -t " + RELEASED_IMAGE + " ."));
+        once(
+                RELEASED_IMAGE,
+                () -> Platforms.workstation()
+                        .after("cd '" + released() + "'")
+                        .run("docker build -f src/main/docker/Dockerfile.jvm -t " + RELEASED_IMAGE + " ."));
         return RELEASED_IMAGE;
     }
 
@@ -81,7 +86,9 @@ final class Artifacts {
                 rm -rf '%2$s'; GZIP_LEVEL=1 .ci/release/package.sh %1$s LICENSE '%2$s'
                 """.formatted(program, output)));
         try (Stream<Path> files = Files.list(output)) {
-            return files.filter(file -> file.toString().endsWith(".deb")).findAny().orElseThrow();
+            return files.filter(file -> file.toString().endsWith(".deb"))
+                    .findAny()
+                    .orElseThrow();
         }
     }
 

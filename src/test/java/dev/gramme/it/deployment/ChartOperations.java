@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** The rarer operations of the Kubernetes page. They take many rollouts, so they run only before a release. */
 class ChartOperations {
-    private static final Path RESOURCES = Path.of("src/test/resources/kubernetes").toAbsolutePath();
+    private static final Path RESOURCES =
+            Path.of("src/test/resources/kubernetes").toAbsolutePath();
 
     private Namespace namespace;
 

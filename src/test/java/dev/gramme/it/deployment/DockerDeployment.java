@@ -33,7 +33,8 @@ class DockerDeployment {
         Artifacts.image("jvm");
         Host configured = docker.after(Manual.DEPLOYMENT.command("export GRAMME_CA"));
         try {
-            String status = docker.run(Manual.DEPLOYMENT.block("up --build").replace("up --build", "up --build --wait"));
+            String status =
+                    docker.run(Manual.DEPLOYMENT.block("up --build").replace("up --build", "up --build --wait"));
             assertThat(status).containsPattern("n5 +up").doesNotContain("chmod o-r");
             try (Load load = new Load(configured, "carts", "https://localhost:808{1,2,3,4,5}")) {
                 docker.run(Manual.DEPLOYMENT.command("grow up"));
@@ -63,18 +64,21 @@ class DockerDeployment {
         assertThat(docker.run(command + " get b k --key " + SECRET + " || true"))
                 .contains("--key takes a file")
                 .doesNotContain(SECRET);
-        assertThat(docker.run("docker run --rm --entrypoint ls " + image + " -A /tmp")).isEmpty();
+        assertThat(docker.run("docker run --rm --entrypoint ls " + image + " -A /tmp"))
+                .isEmpty();
     }
 
     @Test
     void a_volume_of_the_latest_release_passes_through_both_images() {
-        List<String> images = List.of(Artifacts.releasedImage(), Artifacts.image("jvm"), Artifacts.image("native"), Artifacts.image("jvm"));
+        List<String> images = List.of(
+                Artifacts.releasedImage(), Artifacts.image("jvm"), Artifacts.image("native"), Artifacts.image("jvm"));
         for (int i = 0; i < images.size(); i++) {
             startNode(images.get(i));
             docker.run("docker exec n1 curl -fsS -X PUT -d " + i + " localhost:8080/v1/kv/b/" + i);
             assertThat(docker.run("docker exec n1 curl -fsS 'localhost:8080/v1/kv/b/[0-" + i + "]'"))
                     .isEqualTo("0123".substring(0, i + 1));
-            assertThat(docker.run("docker stop n1; docker logs n1; docker rm n1")).doesNotContain("ERROR");
+            assertThat(docker.run("docker stop n1; docker logs n1; docker rm n1"))
+                    .doesNotContain("ERROR");
         }
     }
 

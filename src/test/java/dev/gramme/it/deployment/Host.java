@@ -47,7 +47,8 @@ record Host(String name, List<String> command, String prologue) {
      */
     String run(String script) {
         long seconds = ManagementFactory.getRuntimeMXBean().getUptime() / 1_000;
-        System.out.println(seconds + " s, " + name + ": " + script.strip().lines().findFirst().orElseThrow());
+        System.out.println(seconds + " s, " + name + ": "
+                + script.strip().lines().findFirst().orElseThrow());
         return start(script).output();
     }
 

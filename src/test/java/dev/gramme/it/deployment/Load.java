@@ -50,7 +50,9 @@ final class Load implements AutoCloseable {
         int wanted = acknowledged().size() + 6;
         Awaitility.await("writes to " + bucket)
                 .atMost(Host.PATIENCE)
-                .failFast(() -> assertThat(running.process().isAlive()).as(running.outputSoFar()).isTrue())
+                .failFast(() -> assertThat(running.process().isAlive())
+                        .as(running.outputSoFar())
+                        .isTrue())
                 .until(() -> acknowledged().size() >= wanted);
     }
 
@@ -63,7 +65,8 @@ final class Load implements AutoCloseable {
         awaitWrites();
         host.run("touch " + stopFile);
         List<String> results = running.output().lines().toList();
-        long failed = results.stream().filter(line -> !line.matches(".* 20[04]")).count();
+        long failed =
+                results.stream().filter(line -> !line.matches(".* 20[04]")).count();
         System.out.println(bucket + ": " + failed + " of " + results.size() + " requests failed");
         assertThat(results).as("reads of acknowledged writes").noneMatch(line -> line.matches("get .* 404"));
         return 1 - (double) failed / results.size();
@@ -72,7 +75,8 @@ final class Load implements AutoCloseable {
     /** Checks that the cluster at this URL has every acknowledged write. */
     void readBack(String url) {
         List<String> keys = acknowledged();
-        String values = host.run("# reading back " + keys.size() + " writes\n" + OPTIONS + """
+        String values = host.run("# reading back " + keys.size() + " writes\n" + OPTIONS
+                + """
                 curl "${options[@]}" --retry 20 --retry-delay 1 -w '\\n' '%s/v1/kv/%s/{%s}?quorum=strict' || true
                 """.formatted(url, bucket, String.join(",", keys)));
         assertThat(values.lines()).as("the values in " + bucket).containsExactlyElementsOf(keys);

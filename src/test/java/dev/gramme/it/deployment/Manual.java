@@ -22,7 +22,11 @@ enum Manual {
 
     /** Returns the first command that contains the text. */
     String command(String text) {
-        return block(text).lines().filter(line -> line.contains(text)).findFirst().orElseThrow();
+        return block(text)
+                .lines()
+                .filter(line -> line.contains(text))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Returns all commands of the first example that contains the text, one per line and without comments. */

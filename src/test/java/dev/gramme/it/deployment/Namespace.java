@@ -57,8 +57,8 @@ final class Namespace implements AutoCloseable {
 
     /** Waits for a job, and returns its log. */
     String awaitJob(String job) {
-        String end = shell.await("kubectl get job " + job
-                + " -o jsonpath='{.status.conditions[*].type}' | grep -E 'Complete|Failed'");
+        String end = shell.await(
+                "kubectl get job " + job + " -o jsonpath='{.status.conditions[*].type}' | grep -E 'Complete|Failed'");
         String log = shell.run("kubectl logs job/" + job);
         assertThat(end).as(log).contains("Complete");
         return log;
@@ -66,8 +66,9 @@ final class Namespace implements AutoCloseable {
 
     /** Creates a volume claim for backups, and a pod for clients that has the release's secrets. */
     Host startClient() throws IOException {
-        shell.run("kubectl apply -f - <<'END'\n" + Files.readString(Path.of("src/test/resources/kubernetes/client.yaml"))
-                + "END\nkubectl wait --for=condition=Ready --timeout=4m pod/client");
+        shell.run(
+                "kubectl apply -f - <<'END'\n" + Files.readString(Path.of("src/test/resources/kubernetes/client.yaml"))
+                        + "END\nkubectl wait --for=condition=Ready --timeout=4m pod/client");
         return Platforms.workstation().inside("client", "kubectl -n " + name + " exec -i client --");
     }
 

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Test;
 /** The Debian package on three machines. Bind mounts stand in for their data disks. */
 class PackageDeployment {
     private static final String LOCAL = "https://localhost:8080";
-    private static final String SECRETS = "export GRAMME_CA=/etc/gramme/tls/ca.crt GRAMME_KEY=/etc/gramme/tls/first.key";
+    private static final String SECRETS =
+            "export GRAMME_CA=/etc/gramme/tls/ca.crt GRAMME_KEY=/etc/gramme/tls/first.key";
 
     private List<Host> machines = List.of();
 
@@ -69,7 +70,8 @@ class PackageDeployment {
         }
         machines.forEach(machine -> machine.run("test -s /srv/disk/identity"));
         first.await("[ $(gramme status | grep -cE '^n[123] +up') = 3 ]");
-        first.run("echo BACKUP_TO=/srv/backups/of/gramme >> /etc/gramme/backup.env; systemctl start gramme-backup; ls /srv/backups/of/gramme/*");
+        first.run(
+                "echo BACKUP_TO=/srv/backups/of/gramme >> /etc/gramme/backup.env; systemctl start gramme-backup; ls /srv/backups/of/gramme/*");
         waitForALateDisk(second);
     }
 
@@ -82,7 +84,8 @@ class PackageDeployment {
         for (Host machine : List.of(plain, withDisk)) {
             machine.upload(Artifacts.releasedDebianPackage(), "/root/released.deb");
             install(machine, "released.deb");
-            String settings = machine.run("echo GRAMME_MEMORY=1g >> /etc/gramme/gramme.env; cat /etc/gramme/gramme.env");
+            String settings =
+                    machine.run("echo GRAMME_MEMORY=1g >> /etc/gramme/gramme.env; cat /etc/gramme/gramme.env");
             awaitReady(machine);
             try (Load load = new Load(machine.after(SECRETS), "carts", LOCAL)) {
                 install(machine, "new.deb");
@@ -137,7 +140,8 @@ class PackageDeployment {
     private String withHosts(String text) {
         String replaced = text;
         for (int i = 0; i < machines.size(); i++) {
-            replaced = replaced.replace("n" + (i + 1) + ".example.net", machines.get(i).name());
+            replaced = replaced.replace(
+                    "n" + (i + 1) + ".example.net", machines.get(i).name());
         }
         return replaced;
     }

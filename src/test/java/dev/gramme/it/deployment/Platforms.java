@@ -27,7 +27,8 @@ final class Platforms {
     static List<Host> machines() {
         List<String> command = words("DEPLOY_ON");
         return words("DEPLOY_MACHINES").stream()
-                .map(name -> new Host(name, Stream.concat(command.stream(), Stream.of(name)).toList()))
+                .map(name -> new Host(
+                        name, Stream.concat(command.stream(), Stream.of(name)).toList()))
                 .toList();
     }
 

@@ -86,8 +86,10 @@ class PackagesIT {
         Shell.run("env", "DPKG_ROOT=" + machine, machine + "/DEBIAN/postinst", "configure", "");
 
         assertThat(machine.resolve("etc/gramme/tls/tls.key")).isNotEmptyFile();
-        assertThat(machine.resolve("etc/gramme/gramme.env")).hasSameTextualContentAs(Path.of("src/main/packages/gramme.env"));
-        assertThat(Shell.run("stat", "--format=%a", machine + "/etc/gramme/backup.env")).isEqualTo("600\n");
+        assertThat(machine.resolve("etc/gramme/gramme.env"))
+                .hasSameTextualContentAs(Path.of("src/main/packages/gramme.env"));
+        assertThat(Shell.run("stat", "--format=%a", machine + "/etc/gramme/backup.env"))
+                .isEqualTo("600\n");
         assertThat(machine.resolve("lib/systemd/system").toFile().list())
                 .containsExactlyInAnyOrder(Path.of("deploy/systemd")
                         .toFile()

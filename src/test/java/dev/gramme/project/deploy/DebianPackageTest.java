@@ -48,7 +48,8 @@ class DebianPackageTest {
 
         configure("0.6.0");
 
-        assertEquals(stays, Files.exists(machine.resolve("etc/systemd/system/gramme.service.d/private-directory.conf")));
+        assertEquals(
+                stays, Files.exists(machine.resolve("etc/systemd/system/gramme.service.d/private-directory.conf")));
         assertEquals(line + "\n", Files.readString(machine.resolve(file)));
     }
 

@@ -128,7 +128,12 @@ class DeployFilesTest {
                 Set.copyOf(Deployment.members(sixth.get("GRAMME_MEMBERS")).values());
         assertTrue(listed.containsAll(List.of(sixth.get("GRAMME_SEEDS").split(","))));
         assertEquals(
-                "%1$s:%2$d,gramme-0.%1$s:%2$d".formatted(Deployment.manifest("service-nodes.yaml").at("metadata", "name").text(), bridge),
+                "%1$s:%2$d,gramme-0.%1$s:%2$d"
+                        .formatted(
+                                Deployment.manifest("service-nodes.yaml")
+                                        .at("metadata", "name")
+                                        .text(),
+                                bridge),
                 Deployment.pods().get("gramme-0").get("GRAMME_SEEDS"));
     }
 
@@ -250,7 +255,7 @@ class DeployFilesTest {
         assertEquals(
                 Deployment.instructions(Deployment.IMAGES.getFirst(), "USER").getLast(),
                 set.at("spec", "template", "spec", "securityContext", "runAsUser")
-                        .text() + ":0");
+                                .text() + ":0");
         assertEquals(
                 "true",
                 Deployment.container(set)

@@ -81,7 +81,11 @@ class HelmChartTest {
         assertThat(objects).doesNotContainKey("CronJob/gramme-backup");
         assertThat(schedule.at("suspend").text()).isEqualTo("true");
         assertThat(container.at("args").texts())
-                .containsExactly("restore", "--from=s3://backups/shop", "--at", "2026-01-01 10:00",
+                .containsExactly(
+                        "restore",
+                        "--from=s3://backups/shop",
+                        "--at",
+                        "2026-01-01 10:00",
                         "--encryption-key-file=/etc/gramme/encryption/key");
         assertThat(container.at("envFrom").text()).contains("aws");
     }
@@ -92,7 +96,8 @@ class HelmChartTest {
 
         assertThat(pods.at("resourceNames").texts()).hasSize(40).allMatch(name -> name.matches("gramme-\\d+"));
         assertThat(pods.at("verbs").texts()).containsExactly("get", "delete");
-        assertThat(objects("--set replaceStuckPods=false").get("Role/gramme").text()).doesNotContain("delete");
+        assertThat(objects("--set replaceStuckPods=false").get("Role/gramme").text())
+                .doesNotContain("delete");
     }
 
     @Test
