@@ -1,5 +1,6 @@
 package dev.gramme.cli;
 
+import dev.gramme.runtime.settings.InstalledNode;
 import dev.gramme.tls.CertificateFiles;
 import dev.gramme.tools.rest.RestClient;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ public final class ConnectionFlags implements RestClient.Authentication {
 
     /** Empty if a URL is given, so that the installed node's key goes to no other cluster. */
     private Optional<InstalledNode> installed() {
-        return givenUrls == null ? InstalledNode.find() : Optional.empty();
+        return givenUrls == null ? InstalledNode.of(OwnExecutable.directory()) : Optional.empty();
     }
 
     @Override

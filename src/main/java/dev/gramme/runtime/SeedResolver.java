@@ -1,7 +1,7 @@
 package dev.gramme.runtime;
 
 import dev.gramme.transport.HostAndPort;
-import dev.gramme.transport.NameService;
+import dev.gramme.transport.PeerTransport.NameService;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;

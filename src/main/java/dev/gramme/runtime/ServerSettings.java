@@ -25,7 +25,7 @@ import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.transport.HostAndPort;
-import dev.gramme.transport.NameService;
+import dev.gramme.transport.PeerTransport.NameService;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

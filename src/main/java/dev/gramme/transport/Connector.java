@@ -1,5 +1,6 @@
 package dev.gramme.transport;
 
+import dev.gramme.transport.PeerTransport.NameService;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.util.NetUtil;
 import io.vertx.core.Future;

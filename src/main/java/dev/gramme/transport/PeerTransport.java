@@ -12,6 +12,8 @@ import io.vertx.core.impl.VertxInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import java.net.BindException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -50,6 +52,14 @@ public final class PeerTransport implements AutoCloseable {
      */
     public interface Undelivered {
         void undeliverable(NodeId to, Message message);
+    }
+
+    /** Looks up the addresses of other nodes' hosts. Thread-safe. */
+    public interface NameService {
+        NameService SYSTEM = host -> List.of(InetAddress.getAllByName(host));
+
+        /** Returns at least one address. It may block for seconds. */
+        List<InetAddress> find(String host) throws UnknownHostException;
     }
 
     private final TransportSettings settings;

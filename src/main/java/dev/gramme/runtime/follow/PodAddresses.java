@@ -1,6 +1,6 @@
 package dev.gramme.runtime.follow;
 
-import dev.gramme.transport.NameService;
+import dev.gramme.transport.PeerTransport.NameService;
 import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetAddress;

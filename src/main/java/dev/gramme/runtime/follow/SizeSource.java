@@ -3,7 +3,7 @@ package dev.gramme.runtime.follow;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.follow.PodSet;
 import dev.gramme.protocol.controlplane.follow.WantedSize;
-import dev.gramme.transport.NameService;
+import dev.gramme.transport.PeerTransport.NameService;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;

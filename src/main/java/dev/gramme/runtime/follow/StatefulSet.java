@@ -3,7 +3,7 @@ package dev.gramme.runtime.follow;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.follow.PodSet;
 import dev.gramme.protocol.controlplane.follow.WantedSize;
-import dev.gramme.transport.NameService;
+import dev.gramme.transport.PeerTransport.NameService;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -32,7 +32,7 @@ final class Platforms {
                 .toList();
     }
 
-    /** The command that takes a machine's name and starts it; empty if machines come back from a reboot by themselves. */
+    /** The command that takes a machine's name and starts it; empty if machines can reboot by themselves. */
     static String boot() {
         return Objects.requireNonNullElse(System.getenv("DEPLOY_BOOT"), "");
     }

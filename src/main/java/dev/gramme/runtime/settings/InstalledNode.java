@@ -1,6 +1,5 @@
-package dev.gramme.cli;
+package dev.gramme.runtime.settings;
 
-import dev.gramme.runtime.settings.Settings;
 import dev.gramme.tls.CertificateFiles;
 import dev.gramme.transport.HostAndPort;
 import java.io.IOException;
@@ -21,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param authorities the file of its CA; null if it runs without TLS
  * @param key the file of its first access key; null if it runs without TLS
  */
-record InstalledNode(
+public record InstalledNode(
         String url, @Nullable Path authorities, @Nullable Path key) {
     private static final Pattern ASSIGNMENT = Pattern.compile("\\s*(\\w+)\\s*=\\s*([\"']?)(.*?)\\2\\s*");
     private static final Set<String> WILDCARDS = Set.of("0.0.0.0", "::");
 
     /** Empty for any other copy of the program, such as a checkout, whose user may mean a node of their own. */
-    static Optional<InstalledNode> find() {
-        return OwnExecutable.directory().equals(Path.of("/opt/gramme")) ? in(Path.of("/etc/gramme")) : Optional.empty();
+    public static Optional<InstalledNode> of(Path programDirectory) {
+        return programDirectory.equals(Path.of("/opt/gramme")) ? in(Path.of("/etc/gramme")) : Optional.empty();
     }
 
     /** Empty if this user may not read the node's files, or the node itself could not start with them. */
@@ -53,7 +52,7 @@ record InstalledNode(
         Map<String, String> variables = new HashMap<>();
         for (String line : Files.readAllLines(file, StandardCharsets.ISO_8859_1)) {
             Matcher assignment = ASSIGNMENT.matcher(line);
-            if (assignment.matches()) {
+            if (assignment.matches() && !assignment.group(3).isBlank()) {
                 variables.put(assignment.group(1), assignment.group(3));
             }
         }
@@ -62,7 +61,7 @@ record InstalledNode(
 
     /** Prefers a name that the node's certificate is likely to have. Those of {@code gramme tls} all have localhost. */
     private static HostAndPort address(Map<String, String> variables) {
-        String http = EnvironmentDefaults.get(variables, Settings.HTTP.variable());
+        String http = variables.get(Settings.HTTP.variable());
         HostAndPort listens = http == null ? Settings.HTTP.defaultValue() : HostAndPort.parse(http);
         if (WILDCARDS.contains(listens.host())) {
             return new HostAndPort("localhost", listens.port());
@@ -70,10 +69,10 @@ record InstalledNode(
         if (listens.isLoopback()) {
             return listens;
         }
-        if (EnvironmentDefaults.get(variables, Settings.ADVERTISE_HTTP.variable()) instanceof String advertised) {
+        if (variables.get(Settings.ADVERTISE_HTTP.variable()) instanceof String advertised) {
             return HostAndPort.parse(advertised);
         }
-        return EnvironmentDefaults.get(variables, Settings.ADVERTISE.variable()) instanceof String bridge
+        return variables.get(Settings.ADVERTISE.variable()) instanceof String bridge
                 ? new HostAndPort(HostAndPort.parse(bridge).host(), listens.port())
                 : listens;
     }

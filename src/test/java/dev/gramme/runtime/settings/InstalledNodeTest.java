@@ -1,4 +1,4 @@
-package dev.gramme.cli;
+package dev.gramme.runtime.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
