@@ -209,10 +209,9 @@ public final class Admission {
         }
         nodes.removeIf(
                 node -> request.quorum() == Quorum.LOCAL && !cluster.sites().isNear(node));
-        // This node knows the state of its own disk before the view does.
-        nodes.removeIf(node -> node.equals(context.self())
-                ? context.local().isWritable()
-                : cluster.view().mayStore(node));
+        // This node learns of its own full disk before the view does, but is asked again only once the view agrees.
+        nodes.removeIf(node -> cluster.view().mayStore(node)
+                && (!node.equals(context.self()) || context.local().isWritable()));
         return nodes;
     }
 

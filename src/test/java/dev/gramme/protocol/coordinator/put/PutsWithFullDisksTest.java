@@ -32,6 +32,14 @@ class PutsWithFullDisksTest {
     }
 
     @Test
+    void a_node_whose_view_still_has_its_disk_as_full_does_not_call_itself_unreachable() {
+        MiniCluster one = new MiniCluster(1, 1);
+        NodeId self = one.ids.get(0);
+        one.publish(self, new Liveness(Liveness.State.UP, false));
+        assertEquals(Failure.STORAGE_FULL, failure(one, self, one.command(KEY, CausalContext.EMPTY, "v")));
+    }
+
+    @Test
     void every_node_reports_full_disks_when_too_few_have_room() {
         MiniCluster three = new MiniCluster(3, 3);
         fill(three, three.ids.get(0));
