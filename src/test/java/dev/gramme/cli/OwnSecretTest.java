@@ -133,7 +133,7 @@ class OwnSecretTest {
         CommandLine get =
                 commands.parseArgs("get", "b", "k").subcommand().commandSpec().commandLine();
         assertThat((Object) get.getCommandSpec().findOption("--ca").getValue()).isNull();
-        assertThat(get.getCommandSpec().findOption("--url").getValue().toString())
-                .contains("http://127.0.0.1:8080");
+        assertThat((Object) get.getCommandSpec().findOption("--url").getValue()).isNull();
+        assertThat(new ConnectionFlags().newClient().urls()).containsExactly("http://127.0.0.1:8080");
     }
 }
