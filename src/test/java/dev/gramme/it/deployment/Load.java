@@ -38,6 +38,10 @@ final class Load implements AutoCloseable {
                   done
                   said=$(curl "${requests[@]}") || true
                   echo "$said"
+                  while read -r _ old status; do
+                    [ "$status" != 404 ] ||
+                      curl "${options[@]}" -o /dev/null -w "strict $old %%{http_code}\\n" "$url/$old?quorum=strict" || true
+                  done <<< "$said"
                   if [[ $said == "put $key 204"* ]]; then written+=("$key"); fi
                   sleep 0.25
                 done
@@ -57,7 +61,8 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Stops the load, and checks that no read has missed an acknowledged write.
+     * Stops the load, and checks that no strict read has missed an acknowledged write. A sloppy one may, if its node
+     * suspects all owners at once (guarantees.md), which happens for moments on an overloaded machine.
      *
      * @return the share of the requests that succeeded
      */
@@ -68,7 +73,11 @@ final class Load implements AutoCloseable {
         long failed =
                 results.stream().filter(line -> !line.matches(".* 20[04]")).count();
         System.out.println(bucket + ": " + failed + " of " + results.size() + " requests failed");
-        assertThat(results).as("reads of acknowledged writes").noneMatch(line -> line.matches("get .* 404"));
+        assertThat(results).as("strict reads of acknowledged writes").noneMatch(line -> line.matches("strict .* 404"));
+        assertThat(results)
+                .filteredOn(line -> line.matches("get .* 404"))
+                .as("sloppy reads that missed an acknowledged write")
+                .hasSizeLessThanOrEqualTo(results.size() / 100);
         return 1 - (double) failed / results.size();
     }
 
