@@ -58,7 +58,7 @@ class ChartOperations {
                 rm -rf certificates manifests && cp -r deploy/kubernetes manifests
                 sed -i 's/newTag: jvm/newTag: native/' manifests/kustomization.yaml
                 sed -i 's/cpu: 500m/cpu: 100m/' manifests/statefulset.yaml
-                kubectl apply --validate=false -f '%s/statefulset-0.4.yaml'
+                sed 's/replicas: 5/replicas: 0/' '%s/statefulset-0.4.yaml' | kubectl apply --validate=false -f -
                 """.formatted(RESOURCES));
         namespace.shell.run(Manual.KUBERNETES
                 .block("kubectl apply -k")
