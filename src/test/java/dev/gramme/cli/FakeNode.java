@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -42,6 +43,9 @@ public final class FakeNode implements AutoCloseable {
 
     /** Answers a whole batch, for example by refusing it; null to answer its operations. */
     public volatile Function<Asked, Reply> batches = ignored -> null;
+
+    /** Whether {@link #batches} also gets the PUT of a value, for clients that choose the form by their load. */
+    public volatile boolean takesPutsAsBatches;
 
     public record Asked(String method, String uri, Headers headers, String body) {
         public String header(String name) {
@@ -105,7 +109,7 @@ public final class FakeNode implements AutoCloseable {
                     exchange.getRequestURI().toString(),
                     exchange.getRequestHeaders(),
                     new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-            Reply reply = request.uri().startsWith("/v1/batch") ? batch(request) : answer(request);
+            Reply reply = route(request);
             if (reply.status() == 0) {
                 return;
             }
@@ -120,6 +124,26 @@ public final class FakeNode implements AutoCloseable {
             exchange.sendResponseHeaders(reply.status(), body.length == 0 ? -1 : body.length);
             exchange.getResponseBody().write(body);
         }
+    }
+
+    private Reply route(Asked request) {
+        if (takesPutsAsBatches && request.method().equals("PUT") && request.uri().startsWith("/v1/kv/")) {
+            return asBatchOfOne(request);
+        }
+        return request.uri().startsWith("/v1/batch") ? batch(request) : answer(request);
+    }
+
+    private Reply asBatchOfOne(Asked put) {
+        String[] path = URI.create(put.uri()).getPath().split("/");
+        JsonObject operation = JsonObject.of("op", "put", "bucket", path[3], "key", path[4], "text", put.body())
+                .put("idempotencyKey", put.header("Idempotency-Key"))
+                .put("attempt", put.header("Gramme-Attempt"));
+        Reply whole = batches.apply(new Asked("POST", "/v1/batch", put.headers(), JsonArray.of(operation).encode()));
+        if (whole == null || !whole.body().startsWith("[")) {
+            return whole == null ? answer(put) : whole;
+        }
+        JsonObject only = new JsonArray(whole.body()).getJsonObject(0);
+        return new Reply(only.getInteger("status"), whole.type(), only.getValue("problem", "").toString(), whole.headers());
     }
 
     private Reply answer(Asked request) {

@@ -54,6 +54,7 @@ class AsyncTest {
     private final AsyncBucket<String> bucket = gramme.async().bucket("b", String.class);
 
     AsyncTest() throws IOException {
+        node.takesPutsAsBatches = true;
         node.answering(request -> late.join());
     }
 

@@ -57,7 +57,9 @@ class FailoverTest {
     private final Bucket<String> bucket = gramme.bucket("b", String.class);
     private final List<JsonArray> batches = new CopyOnWriteArrayList<>();
 
-    FailoverTest() throws IOException {}
+    FailoverTest() throws IOException {
+        first.takesPutsAsBatches = second.takesPutsAsBatches = true;
+    }
 
     @AfterEach
     void close() {
@@ -91,6 +93,21 @@ class FailoverTest {
         assertThat(batches).hasSize(5).containsOnly(batches.getFirst());
         bucket.patch("k", INCREMENT);
         assertThat(batches.getLast()).isNotEqualTo(batches.getFirst());
+    }
+
+    @Test
+    void a_lone_put_is_a_plain_request_unless_a_proxy_might_change_it() {
+        first.takesPutsAsBatches = false;
+        first.answering(request -> first.asked.size() == 1 ? Reply.of(200, "another server") : Reply.of(204, ""));
+        second.close();
+        answerInTurn(WRITTEN);
+
+        List.of("k", "..", "a/b", "é".repeat(500)).forEach(key -> bucket.put(key, "v"));
+        bucket.withMetadata(Map.of("under_score", " padded ")).put("k", "v");
+
+        assertThat(batches).hasSize(4);
+        assertThat(first.uris()).hasSize(2).allMatch(uri -> uri.startsWith("PUT /v1/kv/b/k?"));
+        assertThat(first.asked).allMatch(put -> put.header("If-None-Match").equals("\"none\""));
     }
 
     @Test
@@ -382,6 +399,7 @@ class FailoverTest {
 
     @Test
     void a_large_value_passes_a_proxy_that_allows_one_mebibyte() {
+        first.takesPutsAsBatches = second.takesPutsAsBatches = false;
         String quotes = "\"".repeat(800_000);
         answerInTurn(Reply.of(413, "<html>"));
         List.of(first, second)

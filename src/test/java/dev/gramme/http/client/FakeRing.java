@@ -47,6 +47,7 @@ final class FakeRing implements AutoCloseable {
         for (FakeNode node : nodes) {
             int number = members.size();
             members.add(JsonObject.of("url", node.url(), "run", "run" + number, "up", true, "near", true));
+            node.takesPutsAsBatches = true;
             node.batches = request -> {
                 Batch batch = new Batch(number, new JsonArray(request.body()));
                 batches.add(batch);

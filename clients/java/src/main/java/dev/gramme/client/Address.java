@@ -44,7 +44,7 @@ final class Address {
     }
 
     /** Starts a check if one is due, and returns the latest. */
-    synchronized CompletableFuture<Boolean> check(Nodes anonymous) {
+    synchronized CompletableFuture<Boolean> check(NodeRequests anonymous) {
         if (check.isDone() && needsCheck(System.nanoTime())) {
             check = anonymous.send(url, Request.get("/v1/ring/node"), Map.of(), 3 * SECOND, this::checked);
         }

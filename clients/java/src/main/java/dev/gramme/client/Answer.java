@@ -4,12 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -45,25 +44,26 @@ record Answer(
             "gramme-shards",
             "shards");
 
+    /** Adds the field for a response header, whose name is in lower case. The first of repeated headers counts. */
+    static void addHeader(ObjectNode fields, String name, String value) {
+        String field = FIELDS.get(name);
+        if (field != null) {
+            fields.putIfAbsent(field, fields.textNode(value));
+        } else if (name.startsWith(METADATA)) {
+            fields.withObjectProperty("metadata").putIfAbsent(name.substring(METADATA.length()), fields.textNode(value));
+        }
+    }
+
     /** The body of a success becomes the field {@code base64}. */
-    static Answer of(String node, HttpResponse.ResponseInfo head, byte[] body) {
-        ObjectNode fields = JSON.createObjectNode();
-        head.headers().map().forEach((header, values) -> {
-            String name = header.toLowerCase(Locale.ROOT);
-            if (FIELDS.containsKey(name)) {
-                fields.put(FIELDS.get(name), values.get(0));
-            } else if (name.startsWith(METADATA)) {
-                fields.withObjectProperty("metadata").put(name.substring(METADATA.length()), values.get(0));
-            }
-        });
-        if (head.statusCode() < 300) {
+    static Answer of(String node, int status, ObjectNode fields, byte[] body) {
+        if (status < 300) {
             fields.put("base64", body);
-        } else if (head.statusCode() == 300) {
+        } else if (status == 300) {
             fields.set("siblings", parse(body).path("siblings"));
         } else {
             fields.set("problem", parse(body));
         }
-        return new Answer(node, head.statusCode(), fields, null);
+        return new Answer(node, status, fields, null);
     }
 
     static Answer of(String node, boolean mayHaveArrived, Throwable cause) {
@@ -88,10 +88,12 @@ record Answer(
     /** Returns the bytes of a value or a sibling. */
     static byte[] bytes(JsonNode value) {
         try {
-            return value.has("text")
-                    ? value.get("text").asText().getBytes(StandardCharsets.UTF_8)
-                    : value.required(value.has("value") ? "value" : "base64").binaryValue();
-        } catch (IOException e) {
+            if (value.has("text")) {
+                return value.get("text").asText().getBytes(StandardCharsets.UTF_8);
+            }
+            JsonNode binary = value.required(value.has("value") ? "value" : "base64");
+            return binary.isTextual() ? Base64.getDecoder().decode(binary.textValue()) : binary.binaryValue();
+        } catch (IOException | IllegalArgumentException e) {
             throw new IllegalStateException("a node sent invalid Base64", e);
         }
     }
@@ -103,17 +105,23 @@ record Answer(
 
     /** Returns an answer for each operation of a batch. An error of the whole batch stands for each of them. */
     List<Answer> split(int operations) {
-        JsonNode all = status == 200 ? json() : JSON.missingNode();
-        List<Answer> answers = new ArrayList<>();
-        if (all.isArray() && all.size() == operations) {
-            all.forEach(each -> answers.add(new Answer(node, each.path("status").asInt(Attempts.LOST), each, null)));
-        } else {
-            Answer whole = status > 300 ? this : none(node, true, "the response is not that of a Gramme node");
-            answers.addAll(Collections.nCopies(operations, whole));
+        List<Answer> answers = status == 200 ? BatchJson.read(node, bytes(fields)) : List.of();
+        if (answers.size() != operations) {
+            Answer whole = status > 300 ? this : foreign();
+            answers = new ArrayList<>(Collections.nCopies(operations, whole));
         }
         // The other operations may be to blame, so this one deserves another attempt.
         answers.replaceAll(a -> a.status == 413 && operations > 1 ? none(node, false, a.describe()) : a);
         return answers;
+    }
+
+    /** Checks the response to a PUT. A wrong server that says 200 to everything must not pass for a success. */
+    Answer toPut() {
+        return status > 300 || status == 204 ? this : foreign();
+    }
+
+    private Answer foreign() {
+        return none(node, true, "the response is not that of a Gramme node");
     }
 
     /** Whether the key has no value. A 404 of a proxy, or for a wrong path, does not say that. */

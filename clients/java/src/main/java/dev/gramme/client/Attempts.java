@@ -74,7 +74,12 @@ public final class Attempts {
 
     /** Returns the first of these nodes that has not been asked in this round. */
     public String node(List<String> order) {
-        return order.stream().filter(n -> !askedInRound.contains(n)).findFirst().orElse(order.get(0));
+        for (String node : order) {
+            if (!askedInRound.contains(node)) {
+                return node;
+            }
+        }
+        return order.get(0);
     }
 
     /** Records a response, and returns whether another attempt may get a better one. */

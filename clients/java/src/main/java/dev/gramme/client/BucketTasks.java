@@ -167,12 +167,12 @@ final class BucketTasks<T> {
             if (e instanceof RequestFailedException failed
                     && failed.isTooLargeForProxy()
                     && put.fields().has("expires")) {
-                Instant expires = Instant.parse(put.fields().remove("expires").asText());
+                Instant expires = Instant.parse(put.fields().path("expires").asText());
                 long seconds =
                         Math.round(Duration.between(requests.clusterTime().orElseGet(Instant::now), expires)
                                         .toMillis()
                                 / 1000.0);
-                return run(call, put.with("ttl", Long.toString(Math.max(1, seconds))));
+                return run(call, put.without("expires").with("ttl", Long.toString(Math.max(1, seconds))));
             }
             throw e;
         });

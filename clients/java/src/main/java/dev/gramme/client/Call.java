@@ -1,11 +1,11 @@
 package dev.gramme.client;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -19,22 +19,25 @@ import java.util.function.Supplier;
  * waits. An aborted call still produces its own result, because only it knows whether its write may have been sent.
  */
 final class Call {
+    private final EventLoop loop;
     private final Executor executor;
     private final boolean isBlocking;
     private final Supplier<String> authorization;
     private final Map<String, String> headers;
     private final CallListener.Observation observation;
-    private final Set<Runnable> waits = ConcurrentHashMap.newKeySet();
+    private final List<Runnable> waits = new CopyOnWriteArrayList<>();
     private volatile String abortReason = "";
 
     /** The supplier may depend on the caller's thread, so a call that leaves that thread asks it now. */
     Call(
+            EventLoop loop,
             Executor executor,
             boolean isBlocking,
             Supplier<String> authorization,
             Map<String, String> headers,
             CallListener.Observation observation) {
         this.observation = observation;
+        this.loop = loop;
         this.executor = executor;
         this.isBlocking = isBlocking;
         this.authorization = isBlocking ? authorization : captured(authorization);
@@ -54,14 +57,14 @@ final class Call {
 
     /** Returns a call with the same credentials that goes on after this one. It must run no code of the application. */
     Call detached() {
-        return new Call(Runnable::run, false, authorization, headers, failure -> {});
+        return new Call(loop, Runnable::run, false, authorization, headers, failure -> {});
     }
 
     /** Like {@link #detached()}, with further headers. */
     Call detached(Map<String, String> further) {
         Map<String, String> all = new HashMap<>(headers);
         all.putAll(further);
-        return new Call(Runnable::run, false, authorization, all, observation);
+        return new Call(loop, Runnable::run, false, authorization, all, observation);
     }
 
     void hedged() {
@@ -72,17 +75,22 @@ final class Call {
         }
     }
 
+    EventLoop loop() {
+        return loop;
+    }
+
     boolean isBlocking() {
         return isBlocking;
     }
 
-    /** Returns the headers for an attempt. Throws if the supplier of tokens does. */
+    /** Returns the headers for an attempt, which must not be modified. Throws if the supplier of tokens does. */
     Map<String, String> headers() {
-        Map<String, String> all = new HashMap<>(headers);
         String credentials = authorization.get();
-        if (!credentials.isEmpty()) {
-            all.put("Authorization", credentials);
+        if (credentials.isEmpty()) {
+            return headers;
         }
+        Map<String, String> all = new HashMap<>(headers);
+        all.put("Authorization", credentials);
         return all;
     }
 

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * application's functions see its thread-local state, and exceptions have its stack. Thread-safe.
  */
 final class Calls {
-    private static final String CLOSED = "the client is closed";
+    static final String CLOSED = "the client is closed";
     private static final String INTERRUPTED = "interrupted";
 
     private static final List<String> EVENT_LOOPS = List.of(
@@ -31,6 +31,7 @@ final class Calls {
             "epollEventLoopGroup-",
             "multiThreadIoEventLoopGroup-");
 
+    private final EventLoop loop;
     private final Steps steps;
     private final Supplier<String> authorization;
     private final Supplier<Map<String, String>> headers;
@@ -41,7 +42,8 @@ final class Calls {
     private final PendingSetups setups = new PendingSetups();
     private volatile boolean isClosed;
 
-    Calls(Steps steps, Supplier<String> authorization, Supplier<Map<String, String>> headers, CallListener listener) {
+    Calls(EventLoop loop, Steps steps, Supplier<String> authorization, Supplier<Map<String, String>> headers, CallListener listener) {
+        this.loop = loop;
         this.steps = steps;
         this.authorization = authorization;
         this.headers = headers;
@@ -56,7 +58,7 @@ final class Calls {
     /** Starts a task. Cancelling the result aborts it. */
     <R> CompletableFuture<R> start(Task<R> task) {
         CallListener.Observation observation = observe(task);
-        Call call = new Call(steps.ofNewCall(), false, authorization, headersOf(observation), observation);
+        Call call = new Call(loop, steps.ofNewCall(), false, authorization, headersOf(observation), observation);
         CompletableFuture<R> result = run(task, call, observation);
         result.whenComplete((value, failure) -> call.abort("cancelled"));
         return result;
@@ -92,7 +94,7 @@ final class Calls {
         warnOnEventLoop(task);
         BlockingQueue<Runnable> own = new LinkedBlockingQueue<>();
         CallListener.Observation observation = observe(task);
-        Call call = new Call(own::add, true, authorization, headersOf(observation), observation);
+        Call call = new Call(loop, own::add, true, authorization, headersOf(observation), observation);
         if (Thread.currentThread().isInterrupted()) {
             ifInterrupted.accept(call);
         }
@@ -158,7 +160,7 @@ final class Calls {
 
     private void warnOnEventLoop(Task<?> task) {
         String thread = Thread.currentThread().getName();
-        if (EVENT_LOOPS.stream().anyMatch(thread::startsWith) && warned.add(task.name())) {
+        if (isEventLoop(thread) && warned.add(task.name())) {
             String instead = switch (task.name()) {
                 case "", "now" -> "async().changes()";
                 case "commit" -> "commitAsync()";
@@ -169,6 +171,15 @@ final class Calls {
             warn("A blocking call of the Gramme client runs on the event loop " + thread
                     + ", which serves nothing else meanwhile. Use " + instead + " instead");
         }
+    }
+
+    private static boolean isEventLoop(String thread) {
+        for (String prefix : EVENT_LOOPS) {
+            if (thread.startsWith(prefix)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     static void warn(String message) {

@@ -11,7 +11,6 @@ import java.lang.reflect.Type;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -65,6 +64,9 @@ final class Codec<T> {
     }
 
     Optional<T> value(String key, Siblings siblings) {
+        if (siblings.values().size() == 1) {
+            return decode(key, Answer.bytes(siblings.values().get(0)));
+        }
         return merged(distinct(key, siblings).stream()
                 .flatMap(bytes -> decode(key, bytes).stream())
                 .toList());
@@ -116,7 +118,7 @@ final class Codec<T> {
         }
         return isText()
                 ? put.with("text", value.toString()).with("contentType", "text/plain; charset=utf-8")
-                : put.with("base64", Base64.getEncoder().encodeToString((byte[]) value));
+                : put.withBytes((byte[]) value);
     }
 
     /** Returns the JSON of a value, and throws if a get could not return it as its class. */

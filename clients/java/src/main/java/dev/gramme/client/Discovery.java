@@ -28,8 +28,8 @@ final class Discovery {
     /** A call starts checks for no more addresses than it is likely to use. */
     private static final int MAX_CHECKS = 3;
 
-    private final Nodes nodes;
-    private final Nodes anonymous;
+    private final NodeRequests nodes;
+    private final NodeRequests anonymous;
     private final boolean needsTls;
     private final boolean usesAddresses;
     private final AtomicInteger turn =
@@ -42,9 +42,9 @@ final class Discovery {
     private volatile CompletableFuture<KnownRing> fetch = completedFuture(ring);
     private long nextFetchNanos = System.nanoTime();
 
-    Discovery(Nodes nodes, boolean isEnabled) {
-        this.nodes = nodes;
-        this.anonymous = nodes.withoutCredentials();
+    Discovery(Nodes nodes, HttpTransport transport, boolean isEnabled) {
+        this.nodes = new NodeRequests(nodes, transport, false);
+        this.anonymous = new NodeRequests(nodes.withoutCredentials(), transport, false);
         this.needsTls = nodes.urls().stream().anyMatch(url -> url.startsWith("https:"));
         // A URL with a path is a proxy's, and the links in its responses work nowhere else.
         this.usesAddresses = isEnabled
@@ -65,13 +65,16 @@ final class Discovery {
     /** Returns the usable URLs: the owners of the key in {@code path}, and then the other members in turn. */
     List<String> urls(String path, boolean prefersFirstOwner) {
         KnownRing known = ring;
-        List<Address> owners = new ArrayList<>(known.ownersOf(path));
-        List<Address> all = new ArrayList<>((known.members().isEmpty() ? resolved : known.members()).values());
+        List<Address> all = new ArrayList<>(known.ownersOf(path));
         int distance = turn.getAndIncrement();
-        Collections.rotate(owners, prefersFirstOwner ? 0 : distance);
-        all.removeAll(owners);
-        Collections.rotate(all, distance);
-        all.addAll(0, owners);
+        Collections.rotate(all, prefersFirstOwner ? 0 : distance);
+        Map<String, Address> members = known.members().isEmpty() ? resolved : known.members();
+        if (members.size() > all.size()) {
+            List<Address> others = new ArrayList<>(members.values());
+            others.removeAll(all);
+            Collections.rotate(others, distance);
+            all.addAll(others);
+        }
         long nowNanos = System.nanoTime();
         List<String> usable = new ArrayList<>();
         int checks = 0;

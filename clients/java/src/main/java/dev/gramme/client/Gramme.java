@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public class Gramme implements AutoCloseable {
-    private final HttpClient http;
+    private final HttpTransport transport;
     private final Calls calls;
     private final Requests requests;
     private final BucketProperties buckets;
@@ -47,13 +48,13 @@ public class Gramme implements AutoCloseable {
     private final SharedRounds<Long, RateLimiter.Decision> permits;
 
     private Gramme(Builder builder) {
-        HttpClient client = builder.http.build();
-        Nodes nodes = new Nodes(builder.urls, builder.remoteUrls, () -> client, builder.authorization);
-        http = client;
+        Nodes nodes = new Nodes(builder.urls, builder.remoteUrls, HttpClient::newHttpClient, builder.authorization);
+        EventLoop loop = new EventLoop();
+        transport = new HttpTransport(loop, new Dialer(builder.tls));
         calls = new Calls(
-                new Steps(builder.executor, builder.timeout), builder.authorization, builder.headers, builder.listener);
-        Router router = new Router(nodes, builder.discovers, builder.hedges);
-        requests = new Requests(
+                loop, new Steps(loop, builder.executor, builder.timeout), builder.authorization, builder.headers, builder.listener);
+        Router router = new Router(nodes, transport, builder.discovers, builder.hedges);
+        requests = new Requests(loop,
                 router,
                 new Hedging(builder.hedges),
                 builder.timeout,
@@ -163,19 +164,13 @@ public class Gramme implements AutoCloseable {
         leases.beginClosing();
         calls.close(requests.timeoutNanos());
         leases.awaitCleanups(endNanos);
-        try {
-            HttpClient.class.getMethod("shutdownNow").invoke(http);
-        } catch (NoSuchMethodException beforeJava21) {
-            // The garbage collector closes the connections.
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("can't close the connections", e);
-        }
+        transport.close();
     }
 
     /** The settings of a client. */
     public static final class Builder {
         private final List<String> urls;
-        private final HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+        private @Nullable SSLContext tls;
         private Supplier<String> authorization = () -> "";
         private Duration timeout = Duration.ofSeconds(10);
         private boolean isStrict;
@@ -204,9 +199,10 @@ public class Gramme implements AutoCloseable {
         public Builder token(Supplier<String> token) {
             authorization = () -> {
                 String text = token.get().strip();
-                if (!text.chars().allMatch(c -> c > ' ' && c < 0x7F)) {
-                    // Java's own message would show the secret.
-                    throw new IllegalStateException("the secret or token has a character that HTTP can't carry");
+                for (int i = 0; i < text.length(); i++) {
+                    if (text.charAt(i) <= ' ' || text.charAt(i) > '~') {
+                        throw new IllegalStateException("the secret or token has a character that HTTP can't carry");
+                    }
                 }
                 return "Bearer " + text;
             };
@@ -237,7 +233,7 @@ public class Gramme implements AutoCloseable {
 
         /** Sets up TLS in your own way, for example with a client certificate. This replaces {@link #ca}. */
         public Builder sslContext(SSLContext context) {
-            http.sslContext(context);
+            tls = Objects.requireNonNull(context);
             return this;
         }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class Hedging {
     /** Well above the differences between synchronised clocks, on which the dates of writes rely. */
-    private static final long MIN_DELAY_NANOS = 10_000_000;
+    static final long MIN_DELAY_NANOS = 10_000_000;
 
     private static final int MAX_KINDS = 1_024;
 

@@ -110,7 +110,7 @@ final class JsonText {
 
     /** JSON can hold them, but UTF-8 would turn them into question marks. */
     static String escapeLoneSurrogates(String json) {
-        if (json.chars().noneMatch(c -> Character.isSurrogate((char) c))) {
+        if (!Request.hasLoneSurrogate(json)) {
             return json;
         }
         return LONE_SURROGATE

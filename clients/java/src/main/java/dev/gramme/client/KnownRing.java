@@ -1,8 +1,8 @@
 package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.math.BigInteger;
 import java.net.URLDecoder;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -12,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -31,7 +30,7 @@ record KnownRing(
         List<List<Address>> owners) {
     static final KnownRing NONE = new KnownRing("", 0, false, 0, Map.of(), List.of());
 
-    private static final Pattern KEY_PATH = Pattern.compile("/v1/kv/([^/?]+)/([^/?]+)");
+    private static final String VALUES = "/v1/kv/";
     private static final Pattern URL = Pattern.compile("https?://[\\w.:\\[\\]-]+");
 
     /** Returns the next ring. Members that have neither moved nor restarted need no new check. */
@@ -76,21 +75,29 @@ record KnownRing(
 
     /** Returns the owners of the key in a request's path; none if it names no key. */
     List<Address> ownersOf(String path) {
-        Matcher key = KEY_PATH.matcher(path);
-        if (owners.isEmpty() || !key.lookingAt()) {
+        int slash = endOfSegment(path, VALUES.length());
+        int end = endOfSegment(path, slash + 1);
+        if (owners.isEmpty() || !path.startsWith(VALUES) || !path.startsWith("/", slash) || end == slash + 1) {
             return List.of();
         }
         try {
-            byte[] name = URLDecoder.decode(key.group(1) + '\0' + key.group(2), StandardCharsets.UTF_8)
-                    .getBytes(StandardCharsets.UTF_8);
-            BigInteger token =
-                    new BigInteger(1, MessageDigest.getInstance("MD5").digest(name), 0, Long.BYTES);
-            return owners.get(token.multiply(BigInteger.valueOf(owners.size()))
-                    .shiftRight(Long.SIZE)
-                    .intValue());
+            String encoded = path.substring(VALUES.length(), end).replace('/', '\0');
+            String name = encoded.indexOf('%') < 0 ? encoded : URLDecoder.decode(encoded, StandardCharsets.UTF_8);
+            byte[] digest = MessageDigest.getInstance("MD5").digest(name.getBytes(StandardCharsets.UTF_8));
+            long token = ByteBuffer.wrap(digest).getLong();
+            // The token is unsigned.
+            return owners.get((int) Math.multiplyHigh(token, owners.size()) + (token < 0 ? owners.size() : 0));
         } catch (NoSuchAlgorithmException inFipsMode) {
             // Any node serves the request, for one more hop.
             return List.of();
         }
+    }
+
+    private static int endOfSegment(String path, int from) {
+        int end = from;
+        while (end < path.length() && path.charAt(end) != '/' && path.charAt(end) != '?') {
+            end++;
+        }
+        return end;
     }
 }

@@ -1,7 +1,5 @@
 package dev.gramme.client;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
-
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -19,13 +17,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -43,8 +38,6 @@ public final class Nodes {
     private static final String USER = "(?<=//)[^/]*@";
     /** A comma, unless it is part of a password. */
     private static final String SEPARATOR = ",(?![^/]*@)";
-    /** Java's own timeout comes first, because it knows whether the request was sent. */
-    private static final long GRACE_NANOS = 50_000_000;
 
     private final List<String> urls = new ArrayList<>();
     private final Supplier<HttpClient> http;
@@ -167,7 +160,7 @@ public final class Nodes {
     }
 
     boolean isRemote(String url) {
-        return urls.indexOf(url) >= nearCount;
+        return urls.size() > nearCount && urls.indexOf(url) >= nearCount;
     }
 
     Nodes withoutCredentials() {
@@ -178,60 +171,24 @@ public final class Nodes {
         return order(turn.getAndIncrement());
     }
 
-    /** Makes one attempt at one node. The result never fails, and cancelling it closes the connection. */
-    <V> CompletableFuture<V> send(
-            String url, Request request, Map<String, String> headers, long patienceNanos, Function<Answer, V> reader) {
-        CompletableFuture<Answer> answer = new CompletableFuture<>();
-        // The result of sendAsync is completed through the common pool, which the application may keep busy.
-        HttpResponse.BodyHandler<Boolean> handler = head -> HttpResponse.BodySubscribers.mapping(
-                HttpResponse.BodySubscribers.ofByteArray(), body -> answer.complete(Answer.of(url, head, body)));
-        CompletableFuture<?> exchange;
-        try {
-            HttpRequest.Builder builder = newRequest(url, request.path(), Duration.ofNanos(patienceNanos))
-                    .method(request.method(), request.body());
-            headers.forEach(builder::setHeader);
-            request.headers().forEach(builder::setHeader);
-            exchange = http.get().sendAsync(builder.build(), handler);
-        } catch (RuntimeException notSent) {
-            return completedFuture(reader.apply(Answer.of(url, false, notSent)));
+    /** Only this request finds out whether a silent node is back. Others keep away until then. */
+    void asking(String url) {
+        if (silentSinceNanos.containsKey(url)) {
+            silentSinceNanos.replace(url, System.nanoTime());
         }
-        exchange.whenComplete((response, failure) -> {
-            if (failure != null) {
-                answer.completeExceptionally(Call.unwrap(failure));
-            }
-        });
-        // The timeout of a request covers only the head of its response, and a node may stop in the middle of the body.
-        CompletableFuture<V> result = answer.orTimeout(patienceNanos + GRACE_NANOS, TimeUnit.NANOSECONDS)
-                .handle((received, failure) -> {
-                    if (failure == null) {
-                        silentSinceNanos.remove(url);
-                        return reader.apply(received);
-                    }
-                    // Discovered nodes come and go.
-                    silentSinceNanos
-                            .keySet()
-                            .removeIf(other -> !urls.contains(other) && !isShunned(other, System.nanoTime()));
-                    silentSinceNanos.put(url, System.nanoTime());
-                    exchange.cancel(true);
-                    return reader.apply(
-                            Answer.of(url, !(failure instanceof Exception e) || mayHaveArrived(e), failure));
-                });
-        result.whenComplete((value, cancelled) -> {
-            if (cancelled != null) {
-                exchange.cancel(true);
-            }
-        });
-        return result;
     }
 
-    private HttpRequest.Builder newRequest(String url, String path, Duration timeout) {
-        // Only this request finds out whether a silent node is back. Others keep away until then.
-        silentSinceNanos.replace(url, System.nanoTime());
-        HttpRequest.Builder builder = HttpRequest.newBuilder(uri(url, path)).timeout(timeout);
-        return basicAuthorization.isEmpty() ? builder : builder.header("Authorization", basicAuthorization);
+    void ended(String url, boolean hasAnswered) {
+        if (hasAnswered) {
+            silentSinceNanos.remove(url);
+        } else {
+            // Discovered nodes come and go.
+            silentSinceNanos.keySet().removeIf(other -> !urls.contains(other) && !isShunned(other, System.nanoTime()));
+            silentSinceNanos.put(url, System.nanoTime());
+        }
     }
 
-    /** Sends a request to one node. {@code path} includes the query, and is percent-encoded. */
+    /** Sends a command's request to one node. {@code path} includes the query, and is percent-encoded. */
     public HttpResponse<byte[]> ask(
             String url,
             String path,
@@ -239,7 +196,11 @@ public final class Nodes {
             UnaryOperator<HttpRequest.Builder> request,
             HttpResponse.BodyHandler<byte[]> body)
             throws IOException, InterruptedException {
-        HttpRequest.Builder builder = newRequest(url, path, timeout);
+        asking(url);
+        HttpRequest.Builder builder = HttpRequest.newBuilder(uri(url, path)).timeout(timeout);
+        if (!basicAuthorization.isEmpty()) {
+            builder.setHeader("Authorization", basicAuthorization);
+        }
         String credentials = authorization.get();
         if (!credentials.isEmpty()) {
             builder.setHeader("Authorization", credentials);
@@ -247,10 +208,10 @@ public final class Nodes {
         try {
             HttpResponse<byte[]> response =
                     http.get().send(request.apply(builder).build(), body);
-            silentSinceNanos.remove(url);
+            ended(url, true);
             return response;
         } catch (IOException e) {
-            silentSinceNanos.put(url, System.nanoTime());
+            ended(url, false);
             throw e;
         }
     }
@@ -285,8 +246,10 @@ public final class Nodes {
         if (failure instanceof SSLException) {
             return failure + ". Check that the node uses TLS, and that the client has its CA";
         }
-        if (url.startsWith("http:") && failure.toString().contains("header parser received no bytes")) {
-            return "the connection was closed without a response. If the node uses TLS, write https://";
+        boolean isClosed = ResponseParser.NO_RESPONSE.equals(failure.getMessage())
+                || failure.toString().contains("header parser received no bytes");
+        if (url.startsWith("http:") && isClosed) {
+            return ResponseParser.NO_RESPONSE + ". If the node uses TLS, write https://";
         }
         return failure instanceof TimeoutException ? "no complete response in time" : failure.toString();
     }

@@ -1,7 +1,6 @@
 package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
@@ -10,11 +9,8 @@ import java.util.Map;
 /**
  * A get, put, patch or delete of one value. It is built as the JSON that a batch or a transaction takes, and
  * {@link #asRequest} converts it if it is sent alone. The {@code with} methods modify it in place.
- *
- * @param path the value's path in the REST API
- * @param fields the operation as a batch takes it; a write has its idempotency key there
  */
-record Operation(String path, ObjectNode fields) {
+final class Operation {
     private static final Map<String, String> HEADERS = Map.of(
             "contentType",
             "Content-Type",
@@ -28,23 +24,69 @@ record Operation(String path, ObjectNode fields) {
             "If-None-Match",
             "idempotencyKey",
             "Idempotency-Key",
-            "attempt",
-            "Gramme-Attempt",
             "prefer",
             "Prefer");
 
     /** A node's default limit. It closes the connection of a larger PUT, but answers a batch with the reason. */
     private static final int MAX_VALUE_BYTES = 1 << 20;
 
+    /** Proxies limit the request line and each header, often to 8 KiB. */
+    private static final int MAX_LINE_BYTES = 2_048;
+
+    private final String path;
+    private final ObjectNode fields;
+    private final String attempt;
+    private int valueBytes;
+
+    /**
+     * @param path the value's path in the REST API
+     * @param fields the operation as a batch takes it, still without a value; a write has its idempotency key there
+     */
+    Operation(String path, ObjectNode fields) {
+        this(path, fields, "", 0);
+    }
+
+    private Operation(String path, ObjectNode fields, String attempt, int valueBytes) {
+        this.path = path;
+        this.fields = fields;
+        this.attempt = attempt;
+        this.valueBytes = valueBytes;
+    }
+
+    String path() {
+        return path;
+    }
+
+    ObjectNode fields() {
+        return fields;
+    }
+
+    /** Returns the {@link WriteDates} of this copy; empty if it has none. */
+    String attempt() {
+        return attempt;
+    }
+
+    boolean isPut() {
+        return fields.path("op").asText().equals("put");
+    }
+
     boolean isWrite() {
         return fields.has("idempotencyKey");
     }
 
     Operation with(String field, String value) {
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(value)) {
+        int bytes = escapedBytes(value);
+        if (bytes > value.length() && Request.hasLoneSurrogate(value)) {
             throw new IllegalArgumentException("UTF-8 can't encode a lone surrogate in the value for " + path);
         }
+        valueBytes = field.equals("text") ? bytes : valueBytes;
         fields.put(field, value);
+        return this;
+    }
+
+    Operation withBytes(byte[] value) {
+        valueBytes = (value.length + 2) / 3 * 4;
+        fields.put("base64", value.clone());
         return this;
     }
 
@@ -55,7 +97,12 @@ record Operation(String path, ObjectNode fields) {
 
     /** Returns a copy with the {@link WriteDates} of one attempt, or this operation if there are none. */
     Operation dated(String attempt) {
-        return attempt.isEmpty() ? this : new Operation(path, fields.deepCopy().put("attempt", attempt));
+        return attempt.isEmpty() ? this : new Operation(path, fields, attempt, valueBytes);
+    }
+
+    /** Returns a copy without a field. A hedge of this operation may still be waiting for its batch. */
+    Operation without(String field) {
+        return new Operation(path, fields.deepCopy().without(field), attempt, valueBytes);
     }
 
     /** Asks for the patched document, which a batch can't return. */
@@ -69,8 +116,11 @@ record Operation(String path, ObjectNode fields) {
 
     /** Returns about how many bytes this adds to a batch, with its escapes. */
     int size() {
-        int bytes = path.length() + fields.path("base64").asText().length();
-        String text = fields.path("text").asText();
+        return path.length() + valueBytes;
+    }
+
+    private static int escapedBytes(String text) {
+        int bytes = 0;
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
             bytes += c < ' ' ? 6 : c > '~' ? 3 : c == '"' || c == '\\' ? 2 : 1;
@@ -78,13 +128,24 @@ record Operation(String path, ObjectNode fields) {
         return bytes;
     }
 
-    /** Base64 and escapes would take a large value beyond the limit of a proxy that lets the value itself pass. */
+    /**
+     * A request of its own costs the node less than a batch of one. Also, Base64 and escapes would take a large value
+     * beyond the limit of a proxy that lets the value itself pass.
+     */
     boolean prefersOwnRequest() {
         return !isWrite()
                 || returnsValue()
                 || (size() > SharedBatches.MAX_BYTES
-                        && fitsHeaders()
-                        && Answer.bytes(fields).length <= MAX_VALUE_BYTES);
+                        ? fitsHeaders() && Answer.bytes(fields).length <= MAX_VALUE_BYTES
+                        : isPlainPut());
+    }
+
+    /** Whether this is a put with nothing that a proxy might drop, normalise or refuse outside a body. */
+    private boolean isPlainPut() {
+        return isPut()
+                && !(fields.has("expires") || fields.has("metadata") || fields.has("contentEncoding"))
+                && path.length() + fields.path("context").asText().length() <= MAX_LINE_BYTES
+                && !(path.contains("/.") || path.contains("%2F") || path.contains("%5C") || path.contains("%00"));
     }
 
     private boolean fitsHeaders() {
@@ -109,7 +170,10 @@ record Operation(String path, ObjectNode fields) {
                 .properties()
                 .forEach(each -> headers.put(
                         Answer.METADATA + each.getKey(), each.getValue().asText()));
+        if (!attempt.isEmpty()) {
+            headers.put("Gramme-Attempt", attempt);
+        }
         String method = fields.path("op").asText().toUpperCase(Locale.ROOT);
-        return new Request(method, path + query, headers, HttpRequest.BodyPublishers.ofByteArray(Answer.bytes(fields)));
+        return new Request(method, path + query, headers, Answer.bytes(fields));
     }
 }

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt with its {@linkplain Hedging hedges}. It ends when a copy has a decisive answer, or when all have ended.
@@ -69,20 +70,18 @@ final class Race {
 
     private CompletableFuture<List<List<Answer>>> await(long waitNanos) {
         CompletableFuture<Long> woken = new CompletableFuture<>();
-        inFlight.forEach(copy -> copy.answers.thenRun(() -> woken.complete(System.nanoTime())));
+        for (Copy copy : inFlight) {
+            copy.answers.thenRun(() -> woken.complete(System.nanoTime()));
+        }
         if (waitNanos > 0 && asked.size() < MAX_COPIES) {
-            woken.completeOnTimeout(System.nanoTime() + waitNanos, waitNanos, TimeUnit.NANOSECONDS);
+            call.loop().completeOnTimeout(woken, System.nanoTime() + waitNanos, waitNanos);
         }
         return call.await(woken, System::nanoTime).thenCompose(wokenNanos -> step(wokenNanos, waitNanos));
     }
 
     private CompletableFuture<List<List<Answer>>> step(long wokenNanos, long waitNanos) {
-        Copy done = inFlight.stream()
-                .filter(copy -> copy.answers.isDone())
-                .findFirst()
-                .orElse(null);
+        Copy done = takeEnded();
         if (done != null) {
-            inFlight.remove(done);
             List<Answer> answers = done.answers.join();
             ended.add(answers);
             if (answers.get(0).status() < 500) {
@@ -110,6 +109,15 @@ final class Race {
             call.hedged();
         }
         return await(2 * waitNanos);
+    }
+
+    private @Nullable Copy takeEnded() {
+        for (int i = 0; i < inFlight.size(); i++) {
+            if (inFlight.get(i).answers.isDone()) {
+                return inFlight.remove(i);
+            }
+        }
+        return null;
     }
 
     private CompletableFuture<Boolean> isDecisive(List<Answer> answers) {

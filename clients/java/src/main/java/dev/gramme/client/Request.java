@@ -1,9 +1,7 @@
 package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.net.URLEncoder;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -15,9 +13,11 @@ import java.util.UUID;
  *
  * @param path with the query, percent-encoded
  */
-record Request(String method, String path, Map<String, String> headers, HttpRequest.BodyPublisher body) {
+record Request(String method, String path, Map<String, String> headers, byte[] body) {
+    static final byte[] NO_BODY = {};
+
     static Request get(String path) {
-        return new Request("GET", path, Map.of(), HttpRequest.BodyPublishers.noBody());
+        return new Request("GET", path, Map.of(), NO_BODY);
     }
 
     /** Returns a write without a body, with a new idempotency key. */
@@ -26,17 +26,15 @@ record Request(String method, String path, Map<String, String> headers, HttpRequ
                 method,
                 path,
                 Map.of("Idempotency-Key", UUID.randomUUID().toString()),
-                HttpRequest.BodyPublishers.noBody());
+                NO_BODY);
     }
 
     static Request batch(String query, List<Operation> operations) {
-        ArrayNode batch = Answer.JSON.createArrayNode();
-        operations.forEach(operation -> batch.add(operation.fields()));
-        return new Request("POST", "/v1/batch" + query, Map.of(), HttpRequest.BodyPublishers.noBody()).withJson(batch);
+        return new Request("POST", "/v1/batch" + query, Map.of("Content-Type", "application/json"), BatchJson.write(operations));
     }
 
     Request withJson(JsonNode json) {
-        return new Request(method, path, headers, HttpRequest.BodyPublishers.ofString(json.toString()))
+        return new Request(method, path, headers, json.toString().getBytes(StandardCharsets.UTF_8))
                 .with("Content-Type", "application/json");
     }
 
@@ -48,9 +46,31 @@ record Request(String method, String path, Map<String, String> headers, HttpRequ
 
     /** Encodes a path segment or a parameter. */
     static String encode(String text) {
-        if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+        if (needsNoEscape(text)) {
+            return text;
+        }
+        if (hasLoneSurrogate(text)) {
             throw new IllegalArgumentException("UTF-8 can't encode the lone surrogate in '" + text + "'");
         }
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private static boolean needsNoEscape(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c > 'z' || !(Character.isLetterOrDigit(c) || c == '-' || c == '_' || c == '.')) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    static boolean hasLoneSurrogate(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return !StandardCharsets.UTF_8.newEncoder().canEncode(text);
+            }
+        }
+        return false;
     }
 }

@@ -34,12 +34,13 @@ final class Requests {
     /** The cluster remembers a transaction for a day. */
     private static final long MAX_TRANSACTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
+    private final EventLoop loop;
     private final Router router;
     private final Hedging hedging;
     private final long timeoutNanos;
     private final String quorum;
     private final Map<Lane, SharedBatches> lanes = new ConcurrentHashMap<>();
-    private final Slots asyncSlots = new Slots(MAX_ASYNC_IN_FLIGHT);
+    private final Slots asyncSlots;
 
     /**
      * Only calls of one lane share a batch. So a get never waits for an fsync, a local bucket never waits for a strong
@@ -47,7 +48,9 @@ final class Requests {
      */
     private record Lane(String node, boolean isWrite, String bucket, Map<String, String> headers) {}
 
-    Requests(Router router, Hedging hedging, Duration timeout, String quorum) {
+    Requests(EventLoop loop, Router router, Hedging hedging, Duration timeout, String quorum) {
+        this.loop = loop;
+        this.asyncSlots = new Slots(loop, MAX_ASYNC_IN_FLIGHT);
         this.router = router;
         this.hedging = hedging;
         this.timeoutNanos = timeout.toNanos();
@@ -143,7 +146,6 @@ final class Requests {
         Retries.Sender sender = (open, node, dates, headers, patience) -> mayShare.getAndSet(false)
                 ? batchesOf(node, operation, headers)
                         .send(operation.dated(dates), batch -> ask(node, batch, headers, patience))
-                        .thenApply(List::of)
                 : ask(node, List.of(operation.dated(dates)), headers, patience);
         Routing routing = Routing.of(List.of(operation), isStrong);
         return retry(call, routing, 1, sender).thenCompose(parts -> {
@@ -163,7 +165,7 @@ final class Requests {
         String bucket = operation.fields().path("bucket").asText();
         return lanes.computeIfAbsent(
                 new Lane(node, operation.isWrite(), bucket, headers),
-                first -> new SharedBatches(router.order().size()));
+                first -> new SharedBatches(loop, router.order().size()));
     }
 
     /** Runs operations in batches of their own, and stops after the first batch in which one does not succeed. */
@@ -264,7 +266,7 @@ final class Requests {
         String query = timeout(patienceNanos) + quorum;
         Operation first = operations.get(0);
         return operations.size() == 1 && first.prefersOwnRequest()
-                ? router.send(node, first.asRequest(query), headers, patienceNanos, List::of)
+                ? router.send(node, first.asRequest(query), headers, patienceNanos, answer -> List.of(first.isPut() ? answer.toPut() : answer))
                 : router.send(
                         node,
                         Request.batch(query, operations),

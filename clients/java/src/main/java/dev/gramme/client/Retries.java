@@ -12,7 +12,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +35,11 @@ final class Retries {
 
     /** A request or operation, and its attempts so far. */
     static final class Part {
+        private static final Answer NOT_SENT = Answer.none("", false, "not sent before the timeout");
+
         private final int index;
         private final Attempts attempts;
-        private Answer last = Answer.none("", false, "not sent before the timeout");
+        private Answer last = NOT_SENT;
 
         private Part(int index, Attempts attempts) {
             this.index = index;
@@ -129,9 +130,10 @@ final class Retries {
         this.hedging = hedging;
         this.routing = routing;
         this.sender = sender;
-        this.parts = IntStream.range(0, count)
-                .mapToObj(i -> new Part(i, attempts.get()))
-                .toList();
+        this.parts = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            parts.add(new Part(i, attempts.get()));
+        }
     }
 
     /** Returns all parts once none is worth another attempt. */
@@ -185,7 +187,12 @@ final class Retries {
     }
 
     private static boolean mayHaveActed(List<Part> open) {
-        return open.stream().anyMatch(part -> part.attempts.mayHaveActed());
+        for (Part part : open) {
+            if (part.attempts.mayHaveActed()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns 0 if the attempt is not hedged. */
@@ -215,18 +222,24 @@ final class Retries {
         for (int i = 0; i < open.size(); i++) {
             Part part = open.get(i);
             int index = i;
-            if (part.ended(copies.stream().map(answers -> answers.get(index)))) {
+            boolean isOpen = copies.size() == 1
+                    ? part.ended(copies.get(0).get(index))
+                    : part.ended(copies.stream().map(answers -> answers.get(index)));
+            if (isOpen) {
                 again.add(part);
                 double random = ThreadLocalRandom.current().nextDouble();
                 pauseNanos = Math.max(pauseNanos, part.attempts.pauseNanos(nodeCount, random));
             }
+        }
+        if (again.isEmpty()) {
+            return completedFuture(parts);
         }
         if (dates != null && mayHaveActed(again)) {
             pauseNanos = Math.max(pauseNanos, dates.waitNanos(System.nanoTime()));
         } else if (again.stream().anyMatch(part -> part.last.isLate())) {
             restarts += hedging.restarts.trySpend() ? 1 : MAX_RESTARTS;
         }
-        if (again.isEmpty() || again.get(0).attempts.patienceNanos(System.nanoTime() + pauseNanos) == 0) {
+        if (again.get(0).attempts.patienceNanos(System.nanoTime() + pauseNanos) == 0) {
             return completedFuture(parts);
         }
         return call.pause(pauseNanos).thenCompose(any -> attempt(again));

@@ -2,21 +2,17 @@ package dev.gramme.client;
 
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Orders the nodes for each request, and learns from each response which of them exist and are well. Thread-safe. */
 final class Router {
     private static final int MAX_NODES = 4_096;
-    private static final Pattern RING = Pattern.compile("(\\S+) (\\d{1,13})");
+    private static final int MAX_TIME_DIGITS = 13;
 
     /** In the order in which nodes are asked. */
     private enum Standing {
@@ -28,14 +24,14 @@ final class Router {
 
     private final Nodes nodes;
     private final Discovery discovery;
-    private final boolean asksForRing;
+    private final NodeRequests requests;
     private final ClusterClock clock = new ClusterClock();
     private final Map<String, NodeHealth> health = new ConcurrentHashMap<>();
 
-    Router(Nodes nodes, boolean discovers, boolean hedges) {
+    Router(Nodes nodes, HttpTransport transport, boolean discovers, boolean hedges) {
         this.nodes = nodes;
-        this.discovery = new Discovery(nodes, discovers);
-        this.asksForRing = discovers || hedges;
+        this.discovery = new Discovery(nodes, transport, discovers);
+        this.requests = new NodeRequests(nodes, transport, discovers || hedges);
     }
 
     KnownRing ring() {
@@ -48,6 +44,10 @@ final class Router {
     }
 
     NodeHealth healthOf(String url) {
+        NodeHealth known = health.get(url);
+        if (known != null) {
+            return known;
+        }
         if (health.size() >= MAX_NODES) {
             health.clear();
         }
@@ -66,9 +66,24 @@ final class Router {
      * @param prefersFirstOwner for writes, because the first owner coordinates documents and strong keys
      */
     List<String> order(String path, boolean prefersFirstOwner) {
-        Set<String> all = new LinkedHashSet<>(discovery.urls(path, prefersFirstOwner));
-        all.addAll(nodes.nextOrder());
+        List<String> all = discovery.urls(path, prefersFirstOwner);
+        if (!all.containsAll(nodes.urls())) {
+            for (String given : nodes.nextOrder()) {
+                if (!all.contains(given)) {
+                    all.add(given);
+                }
+            }
+        }
         long nowNanos = System.nanoTime();
+        for (String url : all) {
+            if (standingOf(url, nowNanos) != Standing.WELL) {
+                return byStanding(all, nowNanos);
+            }
+        }
+        return all;
+    }
+
+    private List<String> byStanding(List<String> all, long nowNanos) {
         Map<Standing, List<String>> groups = new EnumMap<>(Standing.class);
         all.forEach(url -> groups.computeIfAbsent(standingOf(url, nowNanos), first -> new ArrayList<>())
                 .add(url));
@@ -109,24 +124,25 @@ final class Router {
         return healthOf(url).isSlow(nowNanos) ? Standing.SLOW : Standing.WELL;
     }
 
-    /** See {@link Nodes#send}. */
+    /** See {@link NodeRequests#send}. */
     <V> CompletableFuture<V> send(
             String url, Request request, Map<String, String> headers, long patienceNanos, Function<Answer, V> reader) {
-        Request asking = asksForRing ? request.with("Gramme-Ring", "?") : request;
-        return nodes.send(url, asking, headers, patienceNanos, answer -> reader.apply(learn(answer, headers)));
+        return requests.send(url, request, headers, patienceNanos, answer -> reader.apply(learn(answer, headers)));
     }
 
     private Answer learn(Answer answer, Map<String, String> headers) {
         String url = answer.node();
         long nowNanos = System.nanoTime();
         boolean isGiven = nodes.urls().contains(url);
-        Matcher ring = RING.matcher(answer.fields().path("ring").asText());
-        if (ring.matches()) {
-            if (!ring.group(2).equals("0")) {
-                clock.heard(Long.parseLong(ring.group(2)), nowNanos);
+        String ring = answer.fields().path("ring").asText();
+        int space = ring.indexOf(' ');
+        if (space > 0 && isTime(ring, space + 1)) {
+            long millis = Long.parseLong(ring, space + 1, ring.length(), 10);
+            if (millis != 0) {
+                clock.heard(millis, nowNanos);
             }
             if (!nodes.isRemote(url)) {
-                discovery.heard(url, ring.group(1), headers);
+                discovery.heard(url, ring.substring(0, space), headers);
             }
         } else if (answer.status() == Attempts.LOST) {
             healthOf(url).fellBehind(nowNanos);
@@ -138,5 +154,13 @@ final class Router {
         return found == null || found.accepts(answer, nowNanos) || isGiven
                 ? answer
                 : Answer.none(url, false, answer.describe());
+    }
+
+    private static boolean isTime(String text, int from) {
+        boolean isTime = from < text.length() && text.length() - from <= MAX_TIME_DIGITS;
+        for (int i = from; i < text.length(); i++) {
+            isTime &= text.charAt(i) >= '0' && text.charAt(i) <= '9';
+        }
+        return isTime;
     }
 }

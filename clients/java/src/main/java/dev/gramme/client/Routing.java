@@ -47,16 +47,17 @@ record Routing(String path, String kind, Copies copies, Supplier<CompletableFutu
         String kind = request.method()
                 + (resource.lookingAt() ? resource.group() : "")
                 + ' '
-                + sizeClass(request.body().contentLength());
+                + sizeClass(request.body().length);
         return new Routing(request.path(), kind, copies, () -> completedFuture(isStrong));
     }
 
     /** @param operations of one kind and bucket */
     static Routing of(List<Operation> operations, Supplier<CompletableFuture<Boolean>> isStrong) {
         Operation first = operations.get(0);
-        long bytes = operations.stream()
-                .mapToLong(operation -> operation.size() + 1_024)
-                .sum();
+        long bytes = 0;
+        for (Operation operation : operations) {
+            bytes += operation.size() + 1_024;
+        }
         String kind = first.fields().path("op").asText()
                 + ' '
                 + first.fields().path("bucket").asText()

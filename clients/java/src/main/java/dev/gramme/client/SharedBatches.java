@@ -35,12 +35,12 @@ final class SharedBatches {
     private Batch latest = new Batch();
 
     /** @param nodes how many nodes the calls are spread over, each with batches of its own */
-    SharedBatches(int nodes) {
-        slots = new Slots((MAX_IN_FLIGHT + nodes - 1) / nodes);
+    SharedBatches(EventLoop loop, int nodes) {
+        slots = new Slots(loop, (MAX_IN_FLIGHT + nodes - 1) / nodes);
     }
 
-    /** Makes one attempt. {@code sender} runs only if this call opens the batch. */
-    CompletableFuture<Answer> send(
+    /** Makes one attempt, and returns its only answer. {@code sender} runs only if this call opens the batch. */
+    CompletableFuture<List<Answer>> send(
             Operation operation, Function<List<Operation>, CompletableFuture<List<Answer>>> sender) {
         Batch batch;
         boolean isSender;
@@ -73,7 +73,7 @@ final class SharedBatches {
                         batch.answers.complete(answers);
                     });
         }
-        return batch.answers.thenApply(answers -> answers.get(index));
+        return batch.answers.thenApply(answers -> List.of(answers.get(index)));
     }
 
     private synchronized List<Operation> close(Batch batch) {

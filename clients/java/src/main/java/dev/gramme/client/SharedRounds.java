@@ -66,7 +66,7 @@ final class SharedRounds<Q, A> {
 
     private static Lane laneOf(String subject, Call sender) {
         try {
-            Map<String, String> headers = sender.headers();
+            Map<String, String> headers = new HashMap<>(sender.headers());
             headers.keySet().removeAll(TRACING);
             return new Lane(subject, headers);
         } catch (RuntimeException noToken) {

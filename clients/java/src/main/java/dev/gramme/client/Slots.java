@@ -5,15 +5,16 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A fair semaphore for callers that must not block. Thread-safe. */
 final class Slots {
     private final Queue<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
+    private final EventLoop loop;
     private int free;
 
-    Slots(int count) {
+    Slots(EventLoop loop, int count) {
+        this.loop = loop;
         free = count;
     }
 
@@ -28,7 +29,7 @@ final class Slots {
         }
         CompletableFuture<Boolean> turn = new CompletableFuture<>();
         waiting.add(turn);
-        return turn.completeOnTimeout(false, maxWaitNanos, TimeUnit.NANOSECONDS);
+        return loop.completeOnTimeout(turn, false, maxWaitNanos);
     }
 
     void release() {

@@ -1,7 +1,11 @@
 package dev.gramme.client;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -18,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Steps {
     private static final long WATCH_NANOS = 50_000_000;
+    /** How long a step waits behind the others of its group before more threads join in. */
+    private static final long HELP_NANOS = 2_000_000;
 
     private record Queued(Runnable step, long sinceNanos) implements Runnable {
         @Override
@@ -26,24 +32,28 @@ final class Steps {
         }
     }
 
+    private final EventLoop loop;
     private final @Nullable Executor ofApplication;
     private final long timeoutNanos;
     private final ThreadPoolExecutor pool;
     private final AtomicBoolean isWatched = new AtomicBoolean();
+    /** The steps that the loop's current turn has made ready. Only the loop uses this. */
+    private final List<Runnable> gathered = new ArrayList<>();
 
-    Steps(@Nullable Executor ofApplication, Duration timeout) {
+    Steps(EventLoop loop, @Nullable Executor ofApplication, Duration timeout) {
+        this.loop = loop;
         this.ofApplication = ofApplication;
         this.timeoutNanos = timeout.toNanos();
-        this.pool = newPool();
+        this.pool = newPool("gramme-client-", usualThreads());
     }
 
     /** Idle threads end, so the pool needs no shutdown. */
-    private static ThreadPoolExecutor newPool() {
+    static ThreadPoolExecutor newPool(String name, int threads) {
         AtomicInteger started = new AtomicInteger();
         ClassLoader application = Thread.currentThread().getContextClassLoader();
         ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                usualThreads(), Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
-                    Thread thread = new Thread(null, work, "gramme-client-" + started.incrementAndGet(), 0, false);
+                threads, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
+                    Thread thread = new Thread(null, work, name + started.incrementAndGet(), 0, false);
                     thread.setDaemon(true);
                     thread.setContextClassLoader(application);
                     return thread;
@@ -62,13 +72,21 @@ final class Steps {
     private void offer(Executor preferred, Runnable step, long endNanos) {
         CompletableFuture<Boolean> isBegun = new CompletableFuture<>();
         // A call with many requests, such as a follower's, may rightly outlast the timeout.
-        isBegun.completeOnTimeout(
-                        false, Math.max(endNanos - System.nanoTime(), timeoutNanos / 20), TimeUnit.NANOSECONDS)
+        loop.completeOnTimeout(isBegun, false, Math.max(endNanos - System.nanoTime(), timeoutNanos / 20))
                 .thenAccept(inTime -> {
                     if (!inTime) {
                         runInPool(step);
                     }
                 });
+        if (loop.isCurrentThread()) {
+            // An executor may block, or run the step on the calling thread.
+            runInPool(() -> handOver(preferred, step, isBegun));
+        } else {
+            handOver(preferred, step, isBegun);
+        }
+    }
+
+    private static void handOver(Executor preferred, Runnable step, CompletableFuture<Boolean> isBegun) {
         try {
             preferred.execute(() -> {
                 if (isBegun.complete(true)) {
@@ -81,6 +99,41 @@ final class Steps {
     }
 
     private void runInPool(Runnable step) {
+        if (!loop.isCurrentThread()) {
+            submit(step);
+            return;
+        }
+        if (gathered.isEmpty()) {
+            loop.schedule(0, this::submitGathered);
+        }
+        gathered.add(step);
+    }
+
+    /** Waking a thread costs more than most steps do, so the calls of a batch continue on one thread. */
+    private void submitGathered() {
+        Queue<Runnable> group = new ConcurrentLinkedQueue<>(gathered);
+        gathered.clear();
+        addThreads(group, 1);
+    }
+
+    private void addThreads(Queue<Runnable> group, int threads) {
+        int left = group.size();
+        EventLoop.Timer help = left > threads ? loop.schedule(HELP_NANOS, () -> addThreads(group, 2 * threads)) : null;
+        for (int i = 0; i < Math.min(threads, left); i++) {
+            submit(() -> {
+                for (Runnable step = group.poll(); step != null; step = group.poll()) {
+                    step.run();
+                    // As between the pool's own tasks, one callback's interrupt must not reach the next.
+                    Thread.interrupted();
+                }
+                if (help != null) {
+                    help.cancel();
+                }
+            });
+        }
+    }
+
+    private void submit(Runnable step) {
         pool.execute(new Queued(step, System.nanoTime()));
         watch();
     }
@@ -88,8 +141,7 @@ final class Steps {
     private void watch() {
         if (!pool.getQueue().isEmpty() && !isWatched.getAndSet(true)) {
             long completed = pool.getCompletedTaskCount();
-            CompletableFuture.delayedExecutor(WATCH_NANOS, TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(() -> resize(completed));
+            loop.schedule(WATCH_NANOS, () -> resize(completed));
         }
     }
 
