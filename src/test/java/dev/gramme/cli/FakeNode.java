@@ -127,7 +127,9 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private Reply route(Asked request) {
-        if (takesPutsAsBatches && request.method().equals("PUT") && request.uri().startsWith("/v1/kv/")) {
+        if (takesPutsAsBatches
+                && request.method().equals("PUT")
+                && request.uri().startsWith("/v1/kv/")) {
             return asBatchOfOne(request);
         }
         return request.uri().startsWith("/v1/batch") ? batch(request) : answer(request);
@@ -138,12 +140,17 @@ public final class FakeNode implements AutoCloseable {
         JsonObject operation = JsonObject.of("op", "put", "bucket", path[3], "key", path[4], "text", put.body())
                 .put("idempotencyKey", put.header("Idempotency-Key"))
                 .put("attempt", put.header("Gramme-Attempt"));
-        Reply whole = batches.apply(new Asked("POST", "/v1/batch", put.headers(), JsonArray.of(operation).encode()));
+        Reply whole = batches.apply(new Asked(
+                "POST", "/v1/batch", put.headers(), JsonArray.of(operation).encode()));
         if (whole == null || !whole.body().startsWith("[")) {
             return whole == null ? answer(put) : whole;
         }
         JsonObject only = new JsonArray(whole.body()).getJsonObject(0);
-        return new Reply(only.getInteger("status"), whole.type(), only.getValue("problem", "").toString(), whole.headers());
+        return new Reply(
+                only.getInteger("status"),
+                whole.type(),
+                only.getValue("problem", "").toString(),
+                whole.headers());
     }
 
     private Reply answer(Asked request) {

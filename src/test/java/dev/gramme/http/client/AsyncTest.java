@@ -33,6 +33,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Phaser;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -156,6 +157,25 @@ class AsyncTest {
         } finally {
             twoThreads.shutdownNow();
         }
+    }
+
+    @Test
+    void a_callback_that_blocks_holds_up_no_other_call_of_its_batch() {
+        node.batches = request -> {
+            late.join();
+            return Reply.json(Collections.nCopies(new JsonArray(request.body()).size(), "{\"status\":204}")
+                    .toString());
+        };
+        Phaser all = new Phaser(30);
+        List<CompletableFuture<Void>> puts = IntStream.range(0, 30)
+                .mapToObj(i -> bucket.put("k" + i, "v")
+                        .thenRun(all::arriveAndAwaitAdvance)
+                        .toCompletableFuture())
+                .toList();
+
+        late.complete(null);
+
+        puts.forEach(put -> assertThat(put).succeedsWithin(PATIENCE));
     }
 
     @Test

@@ -50,7 +50,8 @@ record Answer(
         if (field != null) {
             fields.putIfAbsent(field, fields.textNode(value));
         } else if (name.startsWith(METADATA)) {
-            fields.withObjectProperty("metadata").putIfAbsent(name.substring(METADATA.length()), fields.textNode(value));
+            fields.withObjectProperty("metadata")
+                    .putIfAbsent(name.substring(METADATA.length()), fields.textNode(value));
         }
     }
 

@@ -42,7 +42,12 @@ final class Calls {
     private final PendingSetups setups = new PendingSetups();
     private volatile boolean isClosed;
 
-    Calls(EventLoop loop, Steps steps, Supplier<String> authorization, Supplier<Map<String, String>> headers, CallListener listener) {
+    Calls(
+            EventLoop loop,
+            Steps steps,
+            Supplier<String> authorization,
+            Supplier<Map<String, String>> headers,
+            CallListener listener) {
         this.loop = loop;
         this.steps = steps;
         this.authorization = authorization;

@@ -65,7 +65,7 @@ final class Codec<T> {
 
     Optional<T> value(String key, Siblings siblings) {
         if (siblings.values().size() == 1) {
-            return decode(key, Answer.bytes(siblings.values().get(0)));
+            return decode(key, siblings.values().get(0));
         }
         return merged(distinct(key, siblings).stream()
                 .flatMap(bytes -> decode(key, bytes).stream())
@@ -95,6 +95,13 @@ final class Codec<T> {
 
     Optional<T> merged(List<T> values) {
         return merge == null ? values.stream().findFirst() : values.stream().reduce(merge);
+    }
+
+    @SuppressWarnings("unchecked") // The class was checked.
+    private Optional<T> decode(String key, JsonNode value) {
+        return isText() && value.has("text")
+                ? Optional.of((T) value.get("text").asText())
+                : decode(key, Answer.bytes(value));
     }
 
     /** Returns empty for the JSON {@code null}. */

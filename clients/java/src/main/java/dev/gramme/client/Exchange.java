@@ -53,9 +53,10 @@ final class Exchange {
     }
 
     void timeOut() {
-        fail(wasSent()
-                ? new HttpTimeoutException("request timed out")
-                : new HttpConnectTimeoutException("HTTP connect timed out"));
+        fail(
+                wasSent()
+                        ? new HttpTimeoutException("request timed out")
+                        : new HttpConnectTimeoutException("HTTP connect timed out"));
     }
 
     void fail(Throwable cause) {

@@ -52,9 +52,14 @@ public class Gramme implements AutoCloseable {
         EventLoop loop = new EventLoop();
         transport = new HttpTransport(loop, new Dialer(builder.tls));
         calls = new Calls(
-                loop, new Steps(loop, builder.executor, builder.timeout), builder.authorization, builder.headers, builder.listener);
+                loop,
+                new Steps(loop, builder.executor, builder.timeout),
+                builder.authorization,
+                builder.headers,
+                builder.listener);
         Router router = new Router(nodes, transport, builder.discovers, builder.hedges);
-        requests = new Requests(loop,
+        requests = new Requests(
+                loop,
                 router,
                 new Hedging(builder.hedges),
                 builder.timeout,

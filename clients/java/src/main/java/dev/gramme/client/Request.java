@@ -23,14 +23,12 @@ record Request(String method, String path, Map<String, String> headers, byte[] b
     /** Returns a write without a body, with a new idempotency key. */
     static Request write(String method, String path) {
         return new Request(
-                method,
-                path,
-                Map.of("Idempotency-Key", UUID.randomUUID().toString()),
-                NO_BODY);
+                method, path, Map.of("Idempotency-Key", UUID.randomUUID().toString()), NO_BODY);
     }
 
     static Request batch(String query, List<Operation> operations) {
-        return new Request("POST", "/v1/batch" + query, Map.of("Content-Type", "application/json"), BatchJson.write(operations));
+        return new Request(
+                "POST", "/v1/batch" + query, Map.of("Content-Type", "application/json"), BatchJson.write(operations));
     }
 
     Request withJson(JsonNode json) {

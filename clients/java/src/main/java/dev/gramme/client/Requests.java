@@ -266,7 +266,12 @@ final class Requests {
         String query = timeout(patienceNanos) + quorum;
         Operation first = operations.get(0);
         return operations.size() == 1 && first.prefersOwnRequest()
-                ? router.send(node, first.asRequest(query), headers, patienceNanos, answer -> List.of(first.isPut() ? answer.toPut() : answer))
+                ? router.send(
+                        node,
+                        first.asRequest(query),
+                        headers,
+                        patienceNanos,
+                        answer -> List.of(first.isPut() ? answer.toPut() : answer))
                 : router.send(
                         node,
                         Request.batch(query, operations),

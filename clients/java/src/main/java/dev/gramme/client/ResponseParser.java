@@ -6,6 +6,7 @@ import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Locale;
 
 /** Parses the HTTP/1.1 responses of one connection (RFC 9112), from pieces of any size. Not thread-safe. */
@@ -29,6 +30,10 @@ final class ResponseParser {
         DONE
     }
 
+    /** A node's responses repeat their header names and many values, so these are kept by their position. */
+    private final String[] latest = Collections.nCopies(32, "").toArray(String[]::new);
+
+    private int texts;
     private State state = State.STATUS;
     private byte[] line = new byte[256];
     private int lineBytes;
@@ -86,7 +91,8 @@ final class ResponseParser {
 
     /** Returns the complete response, and gets ready for the next. */
     Answer take(String node) {
-        Answer answer = Answer.of(node, status, fields, bodyBytes == body.length ? body : Arrays.copyOf(body, bodyBytes));
+        Answer answer =
+                Answer.of(node, status, fields, bodyBytes == body.length ? body : Arrays.copyOf(body, bodyBytes));
         state = State.STATUS;
         fields = Answer.JSON.createObjectNode();
         body = Request.NO_BODY;
@@ -139,6 +145,7 @@ final class ResponseParser {
     }
 
     private State afterStatus() throws ProtocolException {
+        texts = 0;
         require(lineBytes >= 12 && text(0, 7).equals("HTTP/1."), "it has no status line");
         status = number(text(9, Math.min(13, lineBytes)), 10);
         require(status >= 100 && status <= 999, "its status is out of range");
@@ -216,7 +223,16 @@ final class ResponseParser {
 
     private String text(int from, int to) {
         int start = from < to && line[from] == ' ' ? from + 1 : from;
-        return new String(line, start, to - start, StandardCharsets.ISO_8859_1).trim();
+        int slot = texts++ & (latest.length - 1);
+        String known = latest[slot];
+        boolean isSame = known.length() == to - start;
+        for (int i = start; isSame && i < to; i++) {
+            isSame = known.charAt(i - start) == line[i];
+        }
+        if (!isSame) {
+            latest[slot] = new String(line, start, to - start, StandardCharsets.ISO_8859_1).trim();
+        }
+        return latest[slot];
     }
 
     private static int number(String digits, int radix) throws ProtocolException {

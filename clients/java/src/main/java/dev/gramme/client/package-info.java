@@ -26,11 +26,22 @@
  *   <li>{@code Retries} repeats a request for as long as {@link Attempts} says.
  *   <li>{@code Race} hedges an attempt when {@code Hedging} says, at the nodes that {@code Router} names. The router
  *       knows the ring from {@code Discovery}, and slow nodes from {@code NodeHealth}.
- *   <li>{@link Nodes} sends each copy, and returns an {@code Answer}.
+ *   <li>{@code NodeRequests} sends each copy through the {@code HttpTransport}, and returns an {@code Answer}.
  * </ol>
  *
  * <p>{@code Codec} converts values to and from JSON. For an update, {@code Edit} and {@code Rewrite} preserve what the
  * application has not touched. {@code Leases} releases what a caller has given up, and {@link Locks} builds on it.
+ *
+ * <h2>The transport</h2>
+ *
+ * <p>The calling thread writes its request to a pooled {@code Connection}. One {@code EventLoop} reads all responses
+ * and runs all timers, and then wakes the caller, or one thread of {@code Steps} for a whole batch. So a call of a busy
+ * client wakes two threads. Only the {@code Dialer} blocks, on threads of its own.
+ *
+ * <p>This HTTP/1.1 is our own, while TLS is Java's. {@code java.net.http} needs ten wake-ups and 26 KB for a request.
+ * A blocking library needs a thread for each asynchronous call, hedge and long poll. Netty, Vert.x, Jetty and Apache's
+ * HttpCore don't, but Quarkus and Spring Boot dictate their versions, and one client must work in both. The client also
+ * needs little of HTTP: no redirects, cookies, compression or streamed bodies.
  */
 @NullMarked
 package dev.gramme.client;
