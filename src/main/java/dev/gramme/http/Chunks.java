@@ -15,7 +15,7 @@ import java.util.List;
  * stream so that JSON can be written straight into it. Not thread-safe.
  */
 public final class Chunks extends OutputStream {
-    private final List<byte[]> pieces = new ArrayList<>(1);
+    private final List<byte[]> pieces = new ArrayList<>(4);
     private int size;
 
     /** @param bytes not copied */
@@ -65,7 +65,7 @@ public final class Chunks extends OutputStream {
     }
 
     /** Returns the only piece itself, or a copy of all. */
-    byte[] joined() {
+    public byte[] joined() {
         if (pieces.size() == 1) {
             return pieces.getFirst();
         }

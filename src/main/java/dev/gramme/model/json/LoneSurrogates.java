@@ -8,9 +8,13 @@ public final class LoneSurrogates {
     private LoneSurrogates() {}
 
     public static boolean occurIn(String text) {
-        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-            if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i))) {
-                return true;
+        for (int i = 0, end = text.length(); i < end; i++) {
+            char each = text.charAt(i);
+            if (each >= Character.MIN_SURROGATE && each <= Character.MAX_SURROGATE) {
+                if (Character.isBmpCodePoint(text.codePointAt(i))) {
+                    return true;
+                }
+                i++;
             }
         }
         return false;

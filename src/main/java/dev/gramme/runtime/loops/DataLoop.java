@@ -172,7 +172,7 @@ public final class DataLoop implements AutoCloseable {
             Context context = Vertx.currentContext();
             long askedNanos = System.nanoTime();
             // The event loop first reads its other connections, so that the plane handles their requests in a row.
-            LoopRequest.runOn(context, () -> enqueue(event, refusal, caller, traceOf.apply(context), askedNanos));
+            RequestTasks.of(context).execute(() -> enqueue(event, refusal, caller, traceOf.apply(context), askedNanos));
         });
     }
 

@@ -2,10 +2,9 @@ package dev.gramme.runtime.loops;
 
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
-import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Turns a callback-style request to a loop into a {@link Uni}. The loop may answer on any thread, but the caller must
@@ -28,16 +27,7 @@ public final class LoopRequest {
      * now.
      */
     static <T> Consumer<T> answerTo(UniEmitter<? super T> caller) {
-        Context context = Vertx.currentContext();
-        return answer -> runOn(context, () -> caller.complete(answer));
-    }
-
-    /** Queues the task for the context, or runs it at once if there is none. */
-    static void runOn(@Nullable Context context, Runnable task) {
-        if (context == null) {
-            task.run();
-        } else {
-            context.runOnContext(ignored -> task.run());
-        }
+        Executor context = RequestTasks.of(Vertx.currentContext());
+        return answer -> context.execute(() -> caller.complete(answer));
     }
 }

@@ -1,119 +1,139 @@
 package dev.gramme.http.rest.batch;
 
-import com.fasterxml.jackson.databind.util.RawValue;
-import dev.gramme.api.KeyName;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.Chunks;
+import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.ContentHeaders;
-import dev.gramme.http.rest.JsonWeight;
-import dev.gramme.http.rest.SiblingsBody;
+import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.ValueForm;
+import dev.gramme.model.encoding.WideBase64;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Locale;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the {@link Reply} to one operation of a batch or a transaction into a JSON object. The status and the headers
+ * Writes the {@link Reply} to one operation of a batch or a transaction as a JSON object. The status and the headers
  * become fields, and the body becomes {@code json}, {@code text}, {@code base64} or {@code problem}.
  */
 final class BatchAnswer {
-    /** Headers that become fields; those of the connection and of caches do not. */
-    private static final Map<String, String> FIELDS = Map.of(
-            "gramme-context", "context",
-            "etag", "etag",
-            "last-modified", "lastModified",
-            "gramme-expires", "expires",
-            "gramme-siblings", "siblingCount",
-            "content-encoding", "contentEncoding",
-            "idempotency-key", "idempotencyKey",
-            "retry-after", "retryAfter");
-
-    /** The status of an answer that lists several siblings. */
+    private static final int VALUE = 200;
     private static final int SIBLINGS = 300;
 
-    private BatchAnswer() {}
+    /** A value up to this size is encoded without a reservation, because only one per thread exists at a time. */
+    private static final int UNCOUNTED_BYTES = 16 << 10;
 
-    /** Returns the answer as it is sent. */
-    static Chunks encode(Key key, Reply reply, boolean asJson) {
-        if (reply.status() != SIBLINGS) {
-            return Chunks.of(of(key, reply, asJson).toBuffer().getBytes());
+    private final int status;
+    private final Chunks answer = new Chunks();
+
+    /** The text that follows {@link #answer}. */
+    private JsonText json = new JsonText(288);
+
+    private @Nullable JsonText metadata;
+    private boolean hasContentEncoding;
+
+    private BatchAnswer(Reply reply) {
+        this.status = reply.status();
+        json.raw("{\"status\":").raw(Integer.toString(status));
+        reply.forEachHeader(this::header);
+        if (metadata != null) {
+            json.raw(",\"metadata\":").raw(metadata.toBytes()).raw('}');
         }
-        // The body is already a JSON object, with the key, the context and the siblings. It may be large, so it is
-        // spliced in as text: a comma replaces the closing brace of the head, and the body's opening brace is skipped.
-        JsonObject head = head(reply);
-        head.remove("context");
-        byte[] fields = head.toBuffer().getBytes();
-        fields[fields.length - 1] = ',';
-        return Chunks.of(fields).add(reply.chunks(), 1);
     }
 
-    /** Estimates the memory that {@link #encode} needs for a moment: the JSON is copied twice. */
-    static long weight(Reply reply) {
-        return reply.status() != SIBLINGS && reply.body() instanceof byte[] body
-                ? 3 * JsonWeight.escapedBytes(body)
-                : 0;
+    static Chunks encode(@Nullable Key key, Reply reply, boolean asJson) {
+        return encode(key, reply, asJson, Reservation.UNCOUNTED);
     }
 
-    /** @param asJson whether a JSON value is embedded as JSON ({@code values=json}) and not as a string */
-    static JsonObject of(Key key, Reply reply, boolean asJson) {
-        KeyName name = SiblingsBody.named(key);
-        JsonObject json = of(reply, asJson).put("bucket", name.bucket());
-        if (name.key() != null) {
-            json.put("key", name.key());
+    /**
+     * @param key null if the operation is not valid
+     * @param asJson whether a JSON value is embedded as JSON ({@code values=json}) and not as a string
+     * @param memory is charged for the copies of the value before they are made
+     */
+    static Chunks encode(@Nullable Key key, Reply reply, boolean asJson, Reservation memory) {
+        BatchAnswer out = new BatchAnswer(reply);
+        if (reply.status() == SIBLINGS) {
+            // The body is already a JSON object, with the key, the context and the siblings. A comma replaces its
+            // opening brace.
+            return out.answer.add(out.json.raw(',').toBytes()).add(reply.chunks(), 1);
         }
-        json.put("keyBase64", name.keyBase64());
-        if (name.sort() != null) {
-            json.put("sort", name.sort());
-        }
-        return name.sortBase64() == null ? json : json.put("sortBase64", name.sortBase64());
-    }
-
-    static JsonObject of(Reply reply) {
-        return of(reply, false);
-    }
-
-    /** Returns the fields that come from the reply's status and headers. */
-    private static JsonObject head(Reply reply) {
-        JsonObject json = new JsonObject().put("status", reply.status());
-        JsonObject metadata = new JsonObject();
-        reply.forEachHeader((name, value) -> {
-            String lower = name.toLowerCase(Locale.ROOT);
-            String field = FIELDS.get(lower);
-            if (field != null) {
-                json.put(field, value);
-            } else if (name.startsWith(ContentHeaders.META)) {
-                metadata.put(name.substring(ContentHeaders.META.length()), value);
-            } else if (lower.equals("content-type") && reply.status() == 200) {
-                json.put("contentType", value);
-            }
-        });
-        if (!metadata.isEmpty()) {
-            json.put("metadata", metadata);
-        }
-        return json;
-    }
-
-    private static JsonObject of(Reply reply, boolean asJson) {
-        JsonObject json = head(reply);
         byte[] body = reply.body();
-        boolean mayBeJson = asJson && reply.status() == 200 && !json.containsKey("contentEncoding");
-        String value = body != null && mayBeJson ? ValueForm.json(body) : null;
-        if (value != null) {
-            json.put("json", new RawValue(value));
-        } else if (body != null && reply.status() == 200) {
-            String text = KeyName.textOf(body);
-            if (text == null) {
-                json.put("base64", Base64.getEncoder().encodeToString(body));
-            } else {
-                json.put("text", text);
-            }
-
+        if (body != null && reply.status() == VALUE) {
+            out.value(body, asJson, body.length <= UNCOUNTED_BYTES ? Reservation.UNCOUNTED : memory);
         } else if (body != null) {
-            json.put("problem", new JsonObject(Buffer.buffer(body)));
+            out.splice(",\"problem\":", body, "");
         }
-        return json;
+        if (key != null) {
+            out.name(key);
+        }
+        return out.answer.add(out.json.raw('}').toBytes());
+    }
+
+    /** The headers of the connection and of caches become no fields. */
+    private void header(String name, String value) {
+        String field = switch (name) {
+            case ContextHeader.NAME -> status == SIBLINGS ? null : ",\"context\":";
+            case "Content-Type" -> status == VALUE ? ",\"contentType\":" : null;
+            case "ETag" -> ",\"etag\":";
+            case "Last-Modified" -> ",\"lastModified\":";
+            case "Gramme-Expires" -> ",\"expires\":";
+            case "Gramme-Siblings" -> ",\"siblingCount\":";
+            case IdempotencyKeys.HEADER -> ",\"idempotencyKey\":";
+            case "Retry-After" -> ",\"retryAfter\":";
+            case "Content-Encoding" -> {
+                hasContentEncoding = true;
+                yield ",\"contentEncoding\":";
+            }
+            default -> null;
+        };
+        if (field != null) {
+            json.raw(field).string(value);
+        } else if (name.startsWith(ContentHeaders.META)) {
+            metadata = metadata == null ? new JsonText(64).raw('{') : metadata.raw(',');
+            metadata.string(name.substring(ContentHeaders.META.length())).raw(':').string(value);
+        }
+    }
+
+    private void value(byte[] value, boolean asJson, Reservation memory) {
+        long escapedSize = JsonText.escapedSize(value);
+        if (escapedSize == JsonText.NOT_UTF8) {
+            BodyMemory.require(memory, 4L * Math.ceilDiv(value.length, 3));
+            splice(",\"base64\":\"", WideBase64.encode(value, value.length), "\"");
+            return;
+        }
+        boolean mayBeJson = asJson && !hasContentEncoding;
+        // To check that it is JSON, the value is copied into characters and into a string.
+        BodyMemory.require(memory, mayBeJson ? 3 * escapedSize : escapedSize);
+        if (mayBeJson && ValueForm.json(value) instanceof String embedded) {
+            splice(",\"json\":", embedded.getBytes(StandardCharsets.UTF_8), "");
+        } else {
+            byte[] text = escapedSize == value.length
+                    ? value
+                    : new JsonText(Math.toIntExact(escapedSize)).escaped(value).toBytes();
+            splice(",\"text\":\"", text, "\"");
+        }
+    }
+
+    /** Adds content that may be large, without copying it. */
+    private void splice(String before, byte[] content, String after) {
+        answer.add(json.raw(before).toBytes()).add(content);
+        json = new JsonText(128).raw(after);
+    }
+
+    private void name(Key key) {
+        json.raw(",\"bucket\":").string(key.bucket());
+        namePart(",\"key\":\"", ",\"keyBase64\":\"", key.name().array());
+        if (key.isRecord()) {
+            namePart(",\"sort\":\"", ",\"sortBase64\":\"", key.sort().array());
+        }
+    }
+
+    private void namePart(String asText, String asBase64, byte[] part) {
+        if (JsonText.escapedSize(part) != JsonText.NOT_UTF8) {
+            json.raw(asText).escaped(part).raw('"');
+        }
+        json.raw(asBase64).raw(Base64.getEncoder().encode(part)).raw('"');
     }
 }

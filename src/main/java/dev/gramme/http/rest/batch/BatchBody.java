@@ -37,6 +37,9 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
     /** The memory of a field, without its text. */
     private static final int FIELD_BYTES = 150;
 
+    /** Memory is reserved ahead for so many fields, because each reservation takes a lock. */
+    private static final int FIELDS_PER_STEP = 16;
+
     /**
      * @param memory is called with each amount of heap memory that parsing needs, and throws if there is no room
      * @throws ProblemException if any of it is not JSON: then nothing is carried out
@@ -138,7 +141,9 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
                 if (++fields > MAX_FIELDS) {
                     throw tooLarge("more than " + MAX_FIELDS + " fields in its operations and their metadata");
                 }
-                memory.accept(FIELD_BYTES);
+                if (fields % FIELDS_PER_STEP == 1) {
+                    memory.accept((long) FIELDS_PER_STEP * FIELD_BYTES);
+                }
                 String name = parser.currentName();
                 parser.nextToken();
                 object.put(

@@ -11,6 +11,7 @@ import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.http.rest.kv.KvRequest;
+import dev.gramme.model.encoding.WideBase64;
 import dev.gramme.model.json.LoneSurrogates;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.FullName;
@@ -22,8 +23,10 @@ import dev.gramme.runtime.beans.NodeClock;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -84,7 +87,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
             @Nullable Client client) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         Bytes value = null;
-        for (Map.Entry<String, Object> field : json) {
+        for (Map.Entry<String, Object> field : json.getMap().entrySet()) {
             String name = field.getKey();
             Object content = field.getValue();
             switch (name) {
@@ -203,12 +206,12 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
 
     private static Key key(JsonObject json, Buckets buckets, int maxKeyBytes) {
         String bucket = json.getString("bucket");
-        Bytes name = bucket == null ? null : part(json, "key", "key", maxKeyBytes);
+        Bytes name = bucket == null ? null : part(json, "key", "keyBase64", "key", maxKeyBytes);
         if (bucket == null || name == null) {
             throw JsonBody.invalid("an operation needs a bucket, and a key or keyBase64");
         }
         KeyPath.checkBucketName(bucket);
-        Bytes sort = part(json, "sort", "sort key", maxKeyBytes);
+        Bytes sort = part(json, "sort", "sortBase64", "sort key", maxKeyBytes);
         if (sort != null && !buckets.properties(bucket).hasRecords()) {
             throw KeyPath.noRecords(ProblemKind.BAD_KEY, bucket, "the operation has a sort key");
         }
@@ -216,16 +219,16 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
     }
 
     /** Returns the key or the sort key, which may be given as text or in Base64; null if it is missing. */
-    private static @Nullable Bytes part(JsonObject json, String field, String what, int maxBytes) {
+    private static @Nullable Bytes part(JsonObject json, String field, String base64Field, String what, int maxBytes) {
         String text = json.getString(field);
-        String base64 = json.getString(field + "Base64");
+        String base64 = json.getString(base64Field);
         if (text == null && base64 == null) {
             return null;
         }
         // Answers name a key both ways, and may be sent back as they are.
-        Bytes part = base64 == null ? Bytes.utf8(String.valueOf(text)) : bytes(field + "Base64", base64);
-        if (text != null && !part.equals(Bytes.utf8(text))) {
-            throw JsonBody.invalid(field + " and " + field + "Base64 name different keys");
+        Bytes part = base64 == null ? Bytes.utf8(String.valueOf(text)) : bytes(base64Field, base64);
+        if (text != null && base64 != null && !part.equals(Bytes.utf8(text))) {
+            throw JsonBody.invalid(field + " and " + base64Field + " name different keys");
         }
         if (part.isEmpty()) {
             throw ProblemKind.BAD_KEY.exception("the " + what + " is empty");
@@ -240,7 +243,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
     private static Bytes value(String field, @Nullable Object content) {
         return switch (field) {
             case "json", "text" -> Bytes.utf8(text(field, content));
-            default -> bytes(field, text(field, content));
+            default -> bytes(field, string(field, content));
         };
     }
 
@@ -252,7 +255,8 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
 
     private static Bytes bytes(String field, String base64) {
         try {
-            return Bytes.of(Base64.getDecoder().decode(base64));
+            byte[] text = base64.getBytes(StandardCharsets.ISO_8859_1);
+            return Bytes.of(Arrays.copyOf(text, WideBase64.decodeInPlace(text, 0, text.length).remaining()));
         } catch (IllegalArgumentException e) {
             throw JsonBody.invalid(field + " is not Base64: " + e.getMessage());
         }
@@ -291,10 +295,15 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
         return text;
     }
 
-    private static String text(String field, @Nullable Object content) {
+    private static String string(String field, @Nullable Object content) {
         if (!(content instanceof String text)) {
             throw JsonBody.invalid(field + " must be a string");
         }
+        return text;
+    }
+
+    private static String text(String field, @Nullable Object content) {
+        String text = string(field, content);
         if (LoneSurrogates.occurIn(text)) {
             throw JsonBody.invalid(
                     field + " has a lone surrogate, which UTF-8 can't encode: send such bytes in Base64");

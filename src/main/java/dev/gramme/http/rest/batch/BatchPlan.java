@@ -48,7 +48,7 @@ final class BatchPlan {
     private final Map<Key, List<Step>> steps = new LinkedHashMap<>();
     private final Map<Integer, Chunks> refusals = new LinkedHashMap<>();
     private final Set<String> missingPermissions = new LinkedHashSet<>();
-    private boolean hasGets;
+    private final Set<String> readBuckets = new LinkedHashSet<>();
 
     /**
      * @param options the query parameters that apply to each operation
@@ -75,7 +75,9 @@ final class BatchPlan {
                 if (idempotencyKey != null) {
                     operation.setIdempotencyKey(idempotencyKey + '/' + i);
                 }
-                hasGets |= operation.kind() == BatchOperation.Kind.GET;
+                if (operation.kind() == BatchOperation.Kind.GET) {
+                    readBuckets.add(operation.request().key().bucket());
+                }
                 steps.computeIfAbsent(operation.request().key(), key -> new ArrayList<>(1))
                         .add(new Step(i, operation));
             } catch (ProblemException e) {
@@ -99,8 +101,7 @@ final class BatchPlan {
     }
 
     private void refuse(int index, Problem problem, String uri) {
-        byte[] json = BatchAnswer.of(ProblemReply.of(problem, uri)).toBuffer().getBytes();
-        refusals.put(index, Chunks.of(json));
+        refusals.put(index, BatchAnswer.encode(null, ProblemReply.of(problem, uri), /* asJson= */ false));
         if (problem.kind() == ProblemKind.RIGHT_MISSING) {
             missingPermissions.add(problem.detail());
         }
@@ -115,8 +116,13 @@ final class BatchPlan {
         return body.operations().size();
     }
 
+    /** The buckets of the gets. */
+    Set<String> readBuckets() {
+        return readBuckets;
+    }
+
     boolean hasGets() {
-        return hasGets;
+        return !readBuckets.isEmpty();
     }
 
     /** The answers to the operations that are invalid or not permitted, by their positions. */
@@ -138,9 +144,8 @@ final class BatchPlan {
         List<Group> groups = new ArrayList<>(steps.size());
         Map<Key, List<List<Step>>> recordsByKey = new LinkedHashMap<>();
         steps.forEach((key, ofKey) -> {
-            boolean isWritten = ofKey.stream().anyMatch(step -> step.operation().kind() != BatchOperation.Kind.GET);
             // In a strong bucket, the owners agree on each record separately.
-            if (key.isRecord() && isWritten && !buckets.isStrong(key.bucket())) {
+            if (key.isRecord() && isWritten(ofKey) && !buckets.isStrong(key.bucket())) {
                 recordsByKey
                         .computeIfAbsent(new Key(key.bucket(), key.name()), first -> new ArrayList<>())
                         .add(ofKey);
@@ -153,6 +158,10 @@ final class BatchPlan {
             groups.add(new Group(records));
         }
         return groups;
+    }
+
+    private static boolean isWritten(List<Step> ofKey) {
+        return ofKey.stream().anyMatch(step -> step.operation().kind() != BatchOperation.Kind.GET);
     }
 
     private static void checkSize(List<List<Step>> records) {

@@ -37,9 +37,10 @@ import org.jspecify.annotations.Nullable;
  * <p>This class only reads the request. {@link BatchBody} parses it, {@link BatchPlan} validates and groups the
  * operations, and {@link BatchRun} executes them.
  */
-@Path("/v1/batch")
+@Path(BatchResource.PATH)
 @Produces(MediaType.WILDCARD)
 public class BatchResource {
+    static final String PATH = "/v1/batch";
     static final int MAX_OPERATIONS = 1_000;
     static final int MAX_BYTES = 16 << 20;
     /** An operation may take this much besides its value. */
@@ -53,6 +54,7 @@ public class BatchResource {
     private final RestLimits limits;
     private final Buckets buckets;
     private final AuditLog auditLog;
+    private final RecentSizes sizes = new RecentSizes();
 
     public BatchResource(
             RequestRunner requestRunner,
@@ -80,12 +82,13 @@ public class BatchResource {
             // Invalid options or an invalid idempotency key refuse the batch before its body is read.
             query.checkedOptions(buckets);
             String idempotencyKey = http.request().getHeader(IdempotencyKeys.HEADER);
-            idempotencyKeys.of(idempotencyKey);
+            if (idempotencyKey != null) {
+ idempotencyKeys.of(idempotencyKey);
+}
             return RequestBody.read(http, maxBytes(), limits.bodyMillis(), ProblemKind.BATCH_TOO_LARGE)
                     .chain(body ->
                             RequestBody.convert(() -> prepare(body, query, idempotencyKey, http), body.size(), http))
-                    .chain(BatchRun::run)
-                    .map(BatchRun::answer);
+                    .chain(batch -> batch.run(sizes));
         });
     }
 

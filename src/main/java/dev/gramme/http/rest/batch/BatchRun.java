@@ -21,13 +21,17 @@ import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.RequestCoordinator;
-import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
+import io.smallrye.mutiny.subscription.UniSubscriber;
+import io.smallrye.mutiny.subscription.UniSubscription;
 import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -84,8 +88,17 @@ final class BatchRun {
     /** Whether an operation has found no memory. All later gets then fail without a read. */
     private volatile boolean isOutOfMemory;
 
-    /** The keys with operations in flight. Guarded by {@code this}, like {@link #window} and {@link #isBeginning}. */
+    /** The keys with operations in flight. Guarded by {@code this}, like {@link #window} and the fields below. */
     private int inFlight;
+
+    private Iterator<Group> groups = Collections.emptyIterator();
+    private Runnable onEnd = () -> {};
+
+    /** Keys whose next step may begin. */
+    private final Queue<KeyRun> ready = new ArrayDeque<>();
+
+    /** Whether no answer was large, and no failure may have hidden a large value. */
+    private boolean areAllSmall = true;
 
     /** Whether {@link #beginMore} is running. Operations that end at once would otherwise make it recurse deeply. */
     private boolean isBeginning;
@@ -121,16 +134,23 @@ final class BatchRun {
     }
 
     /** Completes when every operation has its answer. */
-    Uni<BatchRun> run() {
-        Iterator<Group> groups = plan.groups().iterator();
+    Uni<Reply> run(RecentSizes sizes) {
+        groups = plan.groups().iterator();
         if (client != null) {
             client.addOperations(answers.length);
         }
-        return Uni.createFrom().emitter(emitter -> beginMore(groups, emitter));
+        if (plan.hasGets() && plan.readBuckets().stream().allMatch(sizes::wereSmall)) {
+            window.ended(RecentSizes.SMALL_BYTES);
+        }
+        return Uni.createFrom().<BatchRun>emitter(this::begin).map(ended -> {
+            plan.readBuckets().forEach(bucket -> sizes.note(bucket, areAllSmall));
+            return plan.body().answer(Arrays.asList(answers));
+        });
     }
 
-    Reply answer() {
-        return plan.body().answer(Arrays.asList(answers));
+    private synchronized void begin(UniEmitter<? super BatchRun> emitter) {
+        onEnd = () -> emitter.complete(this);
+        beginMore();
     }
 
     /**
@@ -146,85 +166,113 @@ final class BatchRun {
     }
 
     /** Begins operations until enough are in flight. Each that ends calls this again. */
-    private synchronized void beginMore(Iterator<Group> groups, UniEmitter<? super BatchRun> emitter) {
+    private void beginMore() {
         if (isBeginning) {
             return; // An operation that ended at once. The loop below goes on.
         }
         isBeginning = true;
-        while (inFlight < maxKeysInFlight() && groups.hasNext()) {
-            Group group = groups.next();
-            inFlight += group.keys();
-            runTogether(group).subscribe().with(ended -> {
-                ended(group.keys());
-                beginMore(groups, emitter);
-            });
+        while (!ready.isEmpty() || (groups.hasNext() && inFlight < maxKeysInFlight())) {
+            if (ready.isEmpty()) {
+                admit(groups.next());
+            }
+            ready.remove().beginStep();
         }
         isBeginning = false;
         if (inFlight == 0) {
-            emitter.complete(this);
+            onEnd.run();
         }
     }
 
-    private synchronized void ended(int keys) {
-        inFlight -= keys;
-    }
-
     /**
-     * Runs a group: the operations of one key, or those of several records under the same key. The puts of such records
-     * are held back until all are ready, and then sent in one call.
+     * Admits the operations of one key, or those of several records under the same key. The puts of such records are
+     * held back until all are ready, and then sent in one call.
      */
-    private Uni<Void> runTogether(Group group) {
-        if (group.keys() == 1) {
-            return run(group.stepsByKey().getFirst(), forWrites);
+    private void admit(Group group) {
+        RequestContext requestContext =
+                group.keys() == 1 ? forWrites : new GatheredPuts(coordinator, forWrites, group.keys(), memory);
+        inFlight += group.keys();
+        for (int i = 0; i < group.keys(); i++) {
+            ready.add(new KeyRun(group.stepsByKey().get(i), requestContext));
         }
-        GatheredPuts gathered = new GatheredPuts(coordinator, forWrites, group.keys(), memory);
-        return Uni.combine()
-                .all()
-                .unis(group.stepsByKey().stream()
-                        .map(ofRecord -> run(ofRecord, gathered).invoke(gathered::recordDone))
-                        .toList())
-                .discardItems();
     }
 
-    private Uni<Void> run(List<Step> ofOneKey, RequestContext requestContext) {
-        return ofOneKey.size() == 1
-                ? run(ofOneKey.getFirst(), requestContext)
-                : Multi.createFrom()
-                        .iterable(ofOneKey)
-                        .onItem()
-                        .transformToUniAndConcatenate(step -> run(step, requestContext))
-                        .onItem()
-                        .ignoreAsUni();
+    private synchronized void stepEnded(KeyRun key, int status, int sizeBytes) {
+        window.ended(sizeBytes);
+        areAllSmall &= sizeBytes <= RecentSizes.SMALL_BYTES && status < 500;
+        if (++key.done < key.steps.size()) {
+            ready.add(key);
+        } else {
+            // The other records may end within this call, and the batch must not end there too.
+            if (key.requestContext instanceof GatheredPuts gathered) {
+                gathered.recordDone();
+            }
+            inFlight--;
+        }
+        beginMore();
     }
 
-    /**
-     * Runs one operation and stores its answer. It never fails: an error becomes the operation's answer. The
-     * reservation {@code scratch} holds the memory that is needed only until the answer is encoded.
-     */
-    private Uni<Void> run(Step step, RequestContext requestContext) {
-        BatchOperation operation = step.operation();
-        return BodyMemory.during(
-                        memory,
-                        scratch -> start(operation, requestContext, scratch)
-                                .onItemOrFailure()
-                                .invoke((reply, failure) -> noteSize(reply))
-                                .map(reply -> operation.kind() == BatchOperation.Kind.GET
-                                        ? encodeAndReserve(operation, reply, scratch)
-                                        : json(operation, reply)))
-                .onFailure(BodyMemory::isExhausted)
-                .invoke(() -> isOutOfMemory = true)
-                .onFailure()
-                .recoverWithItem(failure -> json(operation, ProblemReply.of(failure, uri)))
-                .invoke(answer -> answers[step.index()] = answer)
-                .replaceWithVoid();
-    }
+    /** Runs the operations of one key in turn, and stores their answers. An error becomes the operation's answer. */
+    private final class KeyRun implements UniSubscriber<Reply> {
+        private final List<Step> steps;
+        private final RequestContext requestContext;
+        private int done;
 
-    private Chunks json(BatchOperation operation, Reply reply) {
-        return BatchAnswer.encode(operation.request().key(), reply, asJson);
-    }
+        /** The memory that the current get needs only until its answer is encoded. */
+        private Reservation scratch = Reservation.UNCOUNTED;
 
-    private synchronized void noteSize(@Nullable Reply reply) {
-        window.ended(reply == null ? 0 : reply.size());
+        KeyRun(List<Step> steps, RequestContext requestContext) {
+            this.steps = steps;
+            this.requestContext = requestContext;
+        }
+
+        void beginStep() {
+            BatchOperation operation = steps.get(done).operation();
+            scratch = operation.kind() == BatchOperation.Kind.GET ? memory.part() : Reservation.UNCOUNTED;
+            Uni<Reply> reply;
+            try {
+                reply = start(operation, requestContext, scratch);
+            } catch (RuntimeException | Error e) {
+                reply = Uni.createFrom().failure(e);
+            }
+            reply.subscribe().withSubscriber(this);
+        }
+
+        @Override
+        public void onSubscribe(UniSubscription subscription) {
+            // An operation that has begun is never cancelled.
+        }
+
+        @Override
+        public void onItem(Reply reply) {
+            BatchOperation operation = steps.get(done).operation();
+            Chunks answer;
+            try {
+                answer = operation.kind() == BatchOperation.Kind.GET
+                        ? encodeAndReserve(operation, reply, scratch)
+                        : BatchAnswer.encode(operation.request().key(), reply, asJson);
+            } catch (RuntimeException | Error e) {
+                fail(e, reply.size());
+                return;
+            }
+            answers[steps.get(done).index()] = answer;
+            stepEnded(this, reply.status(), reply.size());
+        }
+
+        @Override
+        public void onFailure(Throwable failure) {
+            fail(failure, 0);
+        }
+
+        private void fail(Throwable failure, int foundBytes) {
+            scratch.release();
+            if (BodyMemory.isExhausted(failure)) {
+                isOutOfMemory = true;
+            }
+            Step step = steps.get(done);
+            Reply problem = ProblemReply.of(failure, uri);
+            answers[step.index()] = BatchAnswer.encode(step.operation().request().key(), problem, asJson);
+            stepEnded(this, problem.status(), foundBytes);
+        }
     }
 
     /**
@@ -232,8 +280,7 @@ final class BatchRun {
      * encoder's copies, which are charged to {@code scratch}, are released now.
      */
     private Chunks encodeAndReserve(BatchOperation get, Reply reply, Reservation scratch) {
-        BodyMemory.require(scratch, BatchAnswer.weight(reply));
-        Chunks json = json(get, reply);
+        Chunks json = BatchAnswer.encode(get.request().key(), reply, asJson, scratch);
         scratch.release();
         memory.require(json.size());
         answerBytes.addAndGet(reply.size());

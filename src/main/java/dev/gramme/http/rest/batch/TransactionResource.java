@@ -26,6 +26,7 @@ import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.TransactionCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -230,7 +231,7 @@ public class TransactionResource {
                         key, hasRoom || reply.status() != 200 ? reply : withoutValue(operation), asJson));
                 continue;
             }
-            answers.add(BatchAnswer.of(key, reply, asJson));
+            answers.add(new JsonObject(Buffer.buffer(BatchAnswer.encode(key, reply, asJson).joined())));
             JsonObject problem = answers.getLast().getJsonObject("problem");
             if (problem != null) {
                 reasons.add(key + ": " + problem.getString("detail"));

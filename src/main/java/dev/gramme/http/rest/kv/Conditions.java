@@ -21,8 +21,14 @@ public record Conditions(
         @Nullable EntityTagList match, @Nullable EntityTagList noneMatch) {
     static final Conditions NONE = new Conditions(null, null);
 
+    /** No value has this ETag. Clients send it in {@code If-None-Match} to replace whatever a read finds. */
+    private static final String NO_TAG = "\"none\"";
+
     /** @throws ProblemException if the request depends on a date */
     public static Conditions of(MultiMap headers) {
+        if (headers.isEmpty()) {
+            return NONE;
+        }
         EntityTagList match = EntityTagList.of(headers, HttpHeaders.IF_MATCH);
         if (match == null && headers.contains("If-Unmodified-Since")) {
             throw ProblemKind.BAD_HEADER.failed(
@@ -62,6 +68,9 @@ public record Conditions(
      * @throws ProblemException (412) if a condition does not hold
      */
     void check(List<Version> named) {
+        if (match == null && (noneMatch == null || noneMatch.text().equals(NO_TAG))) {
+            return;
+        }
         boolean exists = !named.isEmpty();
         List<String> tags = exists ? EntityTag.allOf(named) : List.of();
         checkMatch(tags);

@@ -10,11 +10,14 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.QuorumLimit;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the read of one key, for {@link KvResource} and for batches: parses its parameters and conditions, asks
@@ -27,6 +30,11 @@ public final class KvReads {
 
     private final Buckets buckets;
     private final VectorClocks contexts;
+
+    /** The gets of a batch begin in a row and have the same query, so it is parsed only for the first. */
+    private volatile @Nullable Parsed lastParsed;
+
+    private record Parsed(String query, BucketProperties bucket, QuorumLimit limit, ReadParameters parameters) {}
 
     public KvReads(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts) {
         this.direct = coordinator::get;
@@ -44,10 +52,26 @@ public final class KvReads {
         return read(request, batch::get, memory, beforeAnswer);
     }
 
+    private ReadParameters parameters(@Nullable String query, BucketProperties bucket) {
+        QuorumLimit limit = buckets.quorumLimit();
+        if (query == null) {
+            return ReadParameters.parse(null, bucket, limit);
+        }
+        Parsed last = lastParsed;
+        if (last == null
+                || !last.query.equals(query)
+                || !Objects.equals(last.bucket, bucket)
+                || !last.limit.equals(limit)) {
+            last = new Parsed(query, bucket, limit, ReadParameters.parse(query, bucket, limit));
+            lastParsed = last;
+        }
+        return last.parameters;
+    }
+
     private Uni<Reply> read(
             KvRequest request, Function<GetCommand, Uni<GetOutcome>> get, Reservation memory, Runnable beforeAnswer) {
         BucketProperties bucket = buckets.properties(request.key().bucket());
-        ReadParameters parameters = ReadParameters.parse(request.query(), bucket, buckets.quorumLimit());
+        ReadParameters parameters = parameters(request.query(), bucket);
         if (parameters.conflicts() && bucket.policy() != ConflictPolicy.MERGE) {
             throw ProblemKind.BAD_PARAMETER.exception(
                     "conflicts=true is for documents, and the bucket "

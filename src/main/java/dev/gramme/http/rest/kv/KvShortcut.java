@@ -2,10 +2,12 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.Reply;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.quarkus.vertx.http.runtime.filters.Filters;
+import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.Cancellable;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
@@ -36,17 +38,19 @@ public final class KvShortcut implements HttpServerOptionsCustomizer {
         HttpMethod method = http.request().method();
         boolean isOfValue = path != null && path.area().equals(KeyPath.KV) && path.name() != null && !path.isRange();
         if (isOfValue && (method == HttpMethod.GET || method == HttpMethod.PUT)) {
-            deferFlushes(
-                    ((ConnectionBase) http.request().connection()).channel().pipeline());
-            Cancellable running = (method == HttpMethod.GET ? resource.get(http) : resource.put(http))
-                    .subscribe()
-                    .with(reply -> reply.writeTo(http.response()), http::fail);
-            // A closed connection cancels it, as in the framework: an answer would begin the next pipelined request.
-            if (!http.response().ended()) {
-                http.addEndHandler(closed -> running.cancel());
-            }
+            answer(http, method == HttpMethod.GET ? resource.get(http) : resource.put(http));
         } else {
             http.next();
+        }
+    }
+
+    /** Sends the answer of a resource, as the framework would. */
+    public static void answer(RoutingContext http, Uni<Reply> answer) {
+        deferFlushes(((ConnectionBase) http.request().connection()).channel().pipeline());
+        Cancellable running = answer.subscribe().with(reply -> reply.writeTo(http.response()), http::fail);
+        // A closed connection cancels it, as in the framework: an answer would begin the next pipelined request.
+        if (!http.response().ended()) {
+            http.addEndHandler(closed -> running.cancel());
         }
     }
 
