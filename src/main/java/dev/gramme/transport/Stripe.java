@@ -57,6 +57,7 @@ final class Stripe implements Link.Owner, Dialer.Target {
     private final int largestMessageBytes;
     private final int batchBytes;
     private final Handler<Void> flush = ignored -> flush();
+    private final Runnable scheduleFlush = this::scheduleFlush;
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     /** Whether the link is open. Senders on other threads read this instead of {@link #link}. */
     private volatile boolean open;
@@ -137,7 +138,15 @@ final class Stripe implements Link.Owner, Dialer.Target {
             returnToSender(message);
         } else if (!peer.hasRoomFor(message, encoded.size()) || !offer(message, encoded, deadlineNanos)) {
             returnToSender(message);
-        } else if (flushScheduled.compareAndSet(false, true)) {
+        } else if (message instanceof Message.KeyRequest || message instanceof Message.KeyReply) {
+            Burst.onceAtEnd(scheduleFlush);
+        } else {
+            scheduleFlush();
+        }
+    }
+
+    private void scheduleFlush() {
+        if (flushScheduled.compareAndSet(false, true)) {
             loop.context().runOnContext(flush);
         }
     }

@@ -2,6 +2,8 @@ package dev.gramme.testing;
 
 import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
+import java.util.Arrays;
+import java.util.List;
 
 /** Measures work by the bytes that it allocates, which depends neither on the machine nor on its load. */
 public final class Allocations {
@@ -14,5 +16,13 @@ public final class Allocations {
         long before = THREADS.getCurrentThreadAllocatedBytes();
         work.run();
         return THREADS.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    /** Runs the work on this thread, and counts what these threads allocate meanwhile. */
+    public static long bytesOf(List<Thread> threads, Runnable work) {
+        long[] ids = threads.stream().mapToLong(Thread::threadId).toArray();
+        long before = Arrays.stream(THREADS.getThreadAllocatedBytes(ids)).sum();
+        work.run();
+        return Arrays.stream(THREADS.getThreadAllocatedBytes(ids)).sum() - before;
     }
 }

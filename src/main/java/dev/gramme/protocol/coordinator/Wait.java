@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.KeyLock;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +49,10 @@ public record Wait(Kind kind, List<NodeId> nodes) {
 
     /** If this node is one of the silent ones, the wait is for its own disk. */
     public static Wait forSilent(Stream<NodeId> silent, NodeId self) {
-        List<NodeId> nodes = silent.distinct().sorted().toList();
+        List<NodeId> nodes = silent.toList();
+        if (nodes.size() > 1) {
+            nodes = List.copyOf(new TreeSet<>(nodes));
+        }
         return nodes.contains(self) ? DISK : new Wait(Kind.REPLICA, nodes);
     }
 }

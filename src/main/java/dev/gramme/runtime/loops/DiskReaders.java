@@ -92,7 +92,8 @@ public final class DiskReaders implements AutoCloseable {
 
     /** An event loop first runs its other requests, so that their reads can share a thread. */
     private void dispatch(ReaderPool pool) {
-        RequestTasks.of(Context.isOnEventLoopThread() ? Vertx.currentContext() : null).execute( reportingFailure(pool::dispatch));
+        RequestTasks.of(Context.isOnEventLoopThread() ? Vertx.currentContext() : null)
+                .execute(reportingFailure(pool::dispatch));
     }
 
     private Runnable reportingFailure(Runnable task) {

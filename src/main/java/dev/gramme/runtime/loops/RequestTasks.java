@@ -1,5 +1,6 @@
 package dev.gramme.runtime.loops;
 
+import dev.gramme.transport.Burst;
 import io.vertx.core.Context;
 import io.vertx.core.impl.ContextInternal;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class RequestTasks implements Executor {
             steps.add(step);
             waiting = steps;
         }
-        context.runOnContext(ignored -> run(steps));
+        Burst.atEnd(() -> context.runOnContext(ignored -> Burst.run(() -> run(steps))));
     }
 
     /** Steps that arrive meanwhile get a new task, so that other requests have their turn. */

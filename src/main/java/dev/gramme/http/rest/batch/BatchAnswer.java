@@ -92,7 +92,9 @@ final class BatchAnswer {
             json.raw(field).string(value);
         } else if (name.startsWith(ContentHeaders.META)) {
             metadata = metadata == null ? new JsonText(64).raw('{') : metadata.raw(',');
-            metadata.string(name.substring(ContentHeaders.META.length())).raw(':').string(value);
+            metadata.string(name.substring(ContentHeaders.META.length()))
+                    .raw(':')
+                    .string(value);
         }
     }
 

@@ -27,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -256,7 +255,8 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
     private static Bytes bytes(String field, String base64) {
         try {
             byte[] text = base64.getBytes(StandardCharsets.ISO_8859_1);
-            return Bytes.of(Arrays.copyOf(text, WideBase64.decodeInPlace(text, 0, text.length).remaining()));
+            return Bytes.of(Arrays.copyOf(
+                    text, WideBase64.decodeInPlace(text, 0, text.length).remaining()));
         } catch (IllegalArgumentException e) {
             throw JsonBody.invalid(field + " is not Base64: " + e.getMessage());
         }

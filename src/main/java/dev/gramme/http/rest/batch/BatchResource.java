@@ -83,8 +83,8 @@ public class BatchResource {
             query.checkedOptions(buckets);
             String idempotencyKey = http.request().getHeader(IdempotencyKeys.HEADER);
             if (idempotencyKey != null) {
- idempotencyKeys.of(idempotencyKey);
-}
+                idempotencyKeys.of(idempotencyKey);
+            }
             return RequestBody.read(http, maxBytes(), limits.bodyMillis(), ProblemKind.BATCH_TOO_LARGE)
                     .chain(body ->
                             RequestBody.convert(() -> prepare(body, query, idempotencyKey, http), body.size(), http))

@@ -270,7 +270,8 @@ final class BatchRun {
             }
             Step step = steps.get(done);
             Reply problem = ProblemReply.of(failure, uri);
-            answers[step.index()] = BatchAnswer.encode(step.operation().request().key(), problem, asJson);
+            answers[step.index()] =
+                    BatchAnswer.encode(step.operation().request().key(), problem, asJson);
             stepEnded(this, problem.status(), foundBytes);
         }
     }

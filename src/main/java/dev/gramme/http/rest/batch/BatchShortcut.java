@@ -27,7 +27,8 @@ final class BatchShortcut {
     }
 
     private void handle(RoutingContext http) {
-        if (http.request().method() == HttpMethod.POST && BatchResource.PATH.equals(http.request().path())) {
+        if (http.request().method() == HttpMethod.POST
+                && BatchResource.PATH.equals(http.request().path())) {
             KvShortcut.answer(http, resource.run(http));
         } else {
             http.next();

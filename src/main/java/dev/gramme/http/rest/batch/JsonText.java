@@ -68,12 +68,8 @@ final class JsonText {
     }
 
     /** Appends ASCII as it is. */
-    @SuppressWarnings("deprecation") // This copy needs no temporary array, and is exact for ASCII.
     JsonText raw(String ascii) {
-        makeRoom(ascii.length());
-        ascii.getBytes(0, ascii.length(), bytes, size);
-        size += ascii.length();
-        return this;
+        return raw(ascii.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     JsonText raw(char ascii) {

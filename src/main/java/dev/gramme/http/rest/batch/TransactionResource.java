@@ -231,7 +231,8 @@ public class TransactionResource {
                         key, hasRoom || reply.status() != 200 ? reply : withoutValue(operation), asJson));
                 continue;
             }
-            answers.add(new JsonObject(Buffer.buffer(BatchAnswer.encode(key, reply, asJson).joined())));
+            answers.add(new JsonObject(
+                    Buffer.buffer(BatchAnswer.encode(key, reply, asJson).joined())));
             JsonObject problem = answers.getLast().getJsonObject("problem");
             if (problem != null) {
                 reasons.add(key + ": " + problem.getString("detail"));

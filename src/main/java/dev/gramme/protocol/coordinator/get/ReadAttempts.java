@@ -258,7 +258,12 @@ final class ReadAttempts {
     /** Returns the latest attempt without an answer; null if there is none. */
     @Nullable
     ReadAttempt lastSilent() {
-        return all.reversed().stream().filter(ReadAttempt::isSilent).findFirst().orElse(null);
+        for (int i = all.size() - 1; i >= 0; i--) {
+            if (all.get(i).isSilent()) {
+                return all.get(i);
+            }
+        }
+        return null;
     }
 
     /** The silent replicas take longer than expected: their latency is at least the time since they were asked. */
