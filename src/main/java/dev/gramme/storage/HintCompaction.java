@@ -66,7 +66,7 @@ final class HintCompaction {
     }
 
     private boolean isDue(double times) {
-        return hints.isWorthCompacting(times) && hints.liveBytes() <= room();
+        return hints.isWorthCompacting(times) && hints.liveBytes() <= space.measure().copyRoom(space.isFull());
     }
 
     private void tryToCompact(double times) {
@@ -86,12 +86,6 @@ final class HintCompaction {
                         pace.restInCompaction(bytes) && !space.measure().isExhausted())) {
             waitBeforeRetry();
         }
-    }
-
-    /** The copy must not make the node full, but may use the reserve if it is full already. */
-    private long room() {
-        DiskBudget budget = space.measure();
-        return space.isFull() ? budget.room() : budget.headroom();
     }
 
     private void waitBeforeRetry() {

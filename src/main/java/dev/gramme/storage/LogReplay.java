@@ -110,17 +110,17 @@ final class LogReplay implements LogRecovery.Replay {
     }
 
     /**
-     * Reads the key's state. It tries twice, because a read that finds damage replaces the file and then fails. If the
+     * Reads the key's state. It tries twice, because a read that finds damage fails once. If the
      * second try fails too, it notes that in {@link #unreadable} and returns an empty state.
      */
     private VersionSet read(int partition, Key key) {
         try {
-            return states.read(partition, key);
+            return states.readBase(partition, key);
         } catch (StoreBrokenException alreadyReported) {
-            // A damaged file has now been replaced by its intact states.
+            // From now on, only the intact states of a damaged file are read.
         }
         try {
-            return states.read(partition, key);
+            return states.readBase(partition, key);
         } catch (StoreBrokenException unavailable) {
             unreadable.put(partition, unavailable);
             return VersionSet.EMPTY;

@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.storage.directory.Ballast;
+import dev.gramme.storage.file.CopyRoom;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.RunningCopy;
@@ -148,7 +149,7 @@ final class SpaceMonitor {
     private DiskBudget read(long unflushed) throws IOException {
         long pending = unflushed + log.queuedBytes();
         long live = 0;
-        long largest = 0;
+        long largest = stores.hintFile().liveBytes();
         for (int partition = 0; partition < context.partitions(); partition++) {
             pending += stores.states().flusher().bytes(partition) > 0 ? FLUSH_OVERHEAD_BYTES : 0;
             live += stores.partitionFiles().known().bytes(partition);
@@ -156,16 +157,20 @@ final class SpaceMonitor {
         }
         RunningCopy copy = stores.partitionFiles().compaction().runningCopy();
         long free = context.disk().usableBytes(context.directory().root());
-        // The copy in progress writes into the room that was kept for it.
-        long written = copy == null ? 0 : copy.writtenBytes();
-        long left = copy == null ? 0 : Math.max(0, copy.expectedBytes() - written);
+        // Copies in progress write into the room that was kept for them.
+        CopyRoom.Use hints = stores.hintFile().copyRoom();
+        long copied = copy == null ? 0 : copy.writtenBytes();
+        long written = copied + hints.writtenBytes();
+        long left = (copy == null ? 0 : Math.max(0, copy.expectedBytes() - copied)) + hints.leftBytes();
+        // A salvage gives nothing back, because the damaged file stays in the quarantine.
+        long salvage = stores.partitionFiles().quarantine().salvageLeftBytes();
         return new DiskBudget(
                 context.settings().minFreeBytes(),
                 free,
                 ballast.bytes(),
                 live,
                 pending,
-                Math.max(largest - written, left),
-                left);
+                Math.max(largest - written, left) + salvage,
+                left + salvage);
     }
 }

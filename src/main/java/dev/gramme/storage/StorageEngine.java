@@ -137,12 +137,12 @@ final class StorageEngine {
     }
 
     void start() {
+        stores.partitionFiles().quarantine().start();
         space.start();
         log.start();
         checkpointThread.start();
         scrubThread.start();
         compactor.start();
-        stores.partitionFiles().quarantine().start();
     }
 
     /**

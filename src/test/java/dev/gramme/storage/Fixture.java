@@ -236,6 +236,11 @@ public final class Fixture {
         return storage.engine.stores.partitionFiles();
     }
 
+    /** What the disk's budget has set aside for the copies in progress. */
+    public static long reservedForCopies(NodeStorage storage) {
+        return storage.engine.space.measure().runningCopyBytes();
+    }
+
     /** The hint file of a running node. */
     public static HintFile hintFile(NodeStorage storage) {
         return storage.engine.stores.hintFile();

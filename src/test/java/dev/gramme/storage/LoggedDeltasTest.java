@@ -21,16 +21,20 @@ import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.log.LogRecord;
+import dev.gramme.storage.partition.PartitionQuarantine;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,8 +73,12 @@ class LoggedDeltasTest {
     }
 
     private static VersionSet state(int step) {
+        return state(step, VALUE);
+    }
+
+    private static VersionSet state(int step, Version value) {
         return Register.proposed(
-                new Ballot(HybridLogicalClock.firstOf(BALLOT_MILLIS), 7, step), VALUE, Bytes.EMPTY, null, Bytes.EMPTY);
+                new Ballot(HybridLogicalClock.firstOf(BALLOT_MILLIS), 7, step), value, Bytes.EMPTY, null, Bytes.EMPTY);
     }
 
     private static Mutation vote(int step) {
@@ -186,5 +194,48 @@ class LoggedDeltasTest {
         disk.opening = name -> null;
         open();
         recovers(state(2));
+    }
+
+    @Test
+    @Tag("slow")
+    void the_start_does_not_wait_for_the_salvage_of_a_large_file_and_still_finds_intact_bases() throws IOException {
+        Version other = Fixture.state(1, Fixture.noise(2, 20_000)).siblings().getFirst();
+        Key intact = Fixture.key(PARTITION + Fixture.PARTITIONS);
+        Fixture.persistNow(storage, new Mutation.SetState(PARTITION, intact, state(1, other)));
+        for (int i = 2; i < 20; i++) {
+            VersionSet large = Fixture.state(new Dot(1, i), Fixture.randomBytes(new Random(i), 1 << 20));
+            Fixture.persistNow(storage, Fixture.set(PARTITION + i * Fixture.PARTITIONS, large));
+        }
+        storage.close();
+        open();
+        Fixture.mergeManually(storage);
+        logOnly(vote(2));
+        logOnly(new Mutation.SetState(PARTITION, intact, state(2, other), StateDeltas.between(state(1, other), state(2, other))));
+        storage.crash();
+        damageValueOfFirstKey();
+        CompletableFuture<Boolean> hasStarted = new CompletableFuture<>();
+        disk.opening = name -> {
+            if (name.contains(".salvaged")) {
+                Fixture.await(hasStarted);
+            }
+            return null;
+        };
+
+        open();
+        PartitionQuarantine quarantine = Fixture.partitionFiles(storage).quarantine();
+        assertThat(quarantine.isSalvaging(PARTITION)).isTrue();
+        hasStarted.complete(true);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !quarantine.isSalvaging(PARTITION));
+
+        assertEquals(state(2, other), storage.store().read(PARTITION, intact));
+        assertEquals(VersionSet.EMPTY, storage.store().read(PARTITION, KEY));
+        assertThat(Fixture.incomplete(storage)).containsExactly(PARTITION);
+    }
+
+    private void damageValueOfFirstKey() throws IOException {
+        Path file = storage.engine.stores.context().partitionFile(PARTITION);
+        String value = new String(VALUE.content().value().array(), StandardCharsets.ISO_8859_1);
+        String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+        Files.writeString(file, content.replace(value, "x" + value.substring(1)), StandardCharsets.ISO_8859_1);
     }
 }

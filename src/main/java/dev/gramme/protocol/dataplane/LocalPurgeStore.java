@@ -46,6 +46,8 @@ import org.jspecify.annotations.Nullable;
 final class LocalPurgeStore implements PurgeStore {
     /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */
     private static final int MIN_ENTRY_BYTES = 128;
+    /** A search advances with each tick, which is too often to retry a write on a failing disk, and to log that. */
+    private static final int MARK_RETRY_MILLIS = 1_000;
 
     private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());
 
@@ -57,6 +59,7 @@ final class LocalPurgeStore implements PurgeStore {
     private final IncompletePartitions incompletePartitions;
     private final BiPredicate<Key, VersionSet> isKept;
     private final QuarantinePlanner quarantine;
+    private long nextMarkNanos = Long.MIN_VALUE;
 
     /** @param isKept tells which states must stay, whatever their age */
     LocalPurgeStore(
@@ -292,8 +295,9 @@ final class LocalPurgeStore implements PurgeStore {
     public boolean findOwnVersions(int partition, EventContext event) {
         boolean isFound = quarantine.findMinted(partition, event);
         // Reads must not rely on the outdated data meanwhile.
-        if (!isFound && !incompletePartitions.isIncomplete(partition)) {
-            prepareQuarantine(partition);
+        boolean needsMark = !isFound && !incompletePartitions.isIncomplete(partition);
+        if (needsMark && event.nanos() >= nextMarkNanos && !prepareQuarantine(partition)) {
+            nextMarkNanos = event.nanosIn(MARK_RETRY_MILLIS);
         }
         return isFound;
     }

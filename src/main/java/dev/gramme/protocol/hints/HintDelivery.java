@@ -121,8 +121,8 @@ public final class HintDelivery {
     }
 
     public void tick(EventContext event) {
-        expiry.tick(event);
         SortedMap<NodeId, Long> counts = context.hints().counts();
+        expiry.tick(counts.keySet(), event);
         if (counts.isEmpty()) {
             return;
         }
@@ -155,7 +155,7 @@ public final class HintDelivery {
                     && owner.requests.isIdle()
                     && !owner.load.isWaiting()
                     && owner.backoff.isDue(event.nanos())
-                    && (expiry.isHurried(event) || context.budget().isOpen(event.nanos()))) {
+                    && (expiry.isHurried(id) || context.budget().isOpen(event.nanos()))) {
                 deliver(id, owner, event);
             }
         }
@@ -187,6 +187,7 @@ public final class HintDelivery {
             return;
         }
         if (selected.isEmpty()) {
+            expiry.drained(id);
             owner.backoff.pause(IDLE_MILLIS, event.nanos());
         }
         owner.failed = false;
@@ -195,7 +196,7 @@ public final class HintDelivery {
 
     /** Sends as many of the hints as the budget allows, and adapts the size of the next batch to that. */
     private void sendBatch(NodeId id, DeliveryState owner, List<Hints.Hint> selected, EventContext event) {
-        boolean isHurried = expiry.isHurried(event);
+        boolean isHurried = expiry.isHurried(id);
         long maxBytes = isHurried ? MAX_BATCH_BYTES : context.budget().sliceBytes(MAX_BATCH_BYTES);
         int taken = 0;
         boolean skipped = false;
@@ -251,7 +252,7 @@ public final class HintDelivery {
         // fence, so the owner can accept it.
         PurgeFence promised = event.cluster().purgeFences().promisedFence(hint.partition());
         Message put = new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised);
-        owner.requests.send(id, messageId, put, timeoutMillis, new SentHint(hint, StateDigest.of(state)), event);
+        owner.requests.send(id, messageId, put, timeoutMillis, new SentHint(hint, state), event);
     }
 
     private static List<Key> pointerKeys(List<Hints.Hint> hints) {
@@ -305,6 +306,7 @@ public final class HintDelivery {
     private final class SentHint implements Requester {
         private final Hints.Hint hint;
         private final long digest;
+        private final int bytes;
 
         /**
          * Whether the batch has counted this hint. A reply after the timeout still ends the hint, but does not count
@@ -312,10 +314,10 @@ public final class HintDelivery {
          */
         private boolean hasEnded;
 
-        /** @param digest of the state that was sent */
-        SentHint(Hints.Hint hint, long digest) {
+        SentHint(Hints.Hint hint, VersionSet sent) {
             this.hint = hint;
-            this.digest = digest;
+            this.digest = StateDigest.of(sent);
+            this.bytes = StateCodec.sizeHint(sent);
         }
 
         @Override
@@ -323,6 +325,7 @@ public final class HintDelivery {
             boolean delivered = reply instanceof Message.ReplicaPutReply stored && stored.status() == ReplicaStatus.OK;
             if (delivered) {
                 event.out().count(MetricEvent.HINT_DELIVERED);
+                expiry.delivered(hint.owner(), bytes);
                 // Drops the hint, or passes it on to a node that is taking the owner's place.
                 reassignment.delivered(hint, digest, hint.state().isEmpty(), event);
             }

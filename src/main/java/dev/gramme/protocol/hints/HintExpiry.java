@@ -7,6 +7,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,7 +25,8 @@ import java.util.TreeMap;
  *
  * <p>Background work is throttled, so hints expire in turns of one slice each. Busy clients add hints faster than that.
  * An eighth above the size limit, expiry and the delivery of the new hints therefore <em>hurry</em>: they ignore the
- * throttle, and take larger turns. Not thread-safe.
+ * throttle, and take larger turns. Delivery to a node hurries only for as many bytes as hurried expiry has passed to
+ * it, so hints that can't expire cause no hurry. Not thread-safe.
  */
 final class HintExpiry {
     /** The most hints that expire in one turn. The turn ends earlier after a slice of background work. */
@@ -38,8 +40,8 @@ final class HintExpiry {
     /** How long a hurry outlasts its cause. */
     private static final int HURRY_MILLIS = 250;
 
-    /** Hurried expiry waits for an owner with more hints than this, because each expired hint becomes several. */
-    private static final int MAX_UNDELIVERED_BYTES = 2 << 20;
+    /** Hurried expiry waits for a node that has yet to receive this much, because each expired hint becomes several. */
+    private static final int MAX_UNDELIVERED_BYTES = 1 << 20;
 
     /**
      * The pause between two turns once hints are too old. In the meantime, many writes of a key become one hint, which
@@ -57,6 +59,7 @@ final class HintExpiry {
         /** When the limits are checked next. */
         long nextNanos = Long.MIN_VALUE;
 
+        long hurriedUntilNanos = Long.MIN_VALUE;
         boolean limitReached;
 
         Absence(long sinceNanos) {
@@ -68,7 +71,8 @@ final class HintExpiry {
     private final HintReassignment reassignment;
     private final HintLimits limits;
     private final SortedMap<NodeId, Absence> absences = new TreeMap<>();
-    private long hurriedUntilNanos = Long.MIN_VALUE;
+    /** By recipient, the bytes that hurried expiry has passed on, less those delivered since. */
+    private final SortedMap<NodeId, Long> undelivered = new TreeMap<>();
 
     HintExpiry(HintContext context, HintReassignment reassignment, HintLimits limits) {
         this.context = context;
@@ -77,13 +81,23 @@ final class HintExpiry {
     }
 
     /** Ends the absence of owners that are back. Call this in each tick, before {@link #check}. */
-    void tick(EventContext event) {
+    void tick(Set<NodeId> withHints, EventContext event) {
+        undelivered.keySet().retainAll(withHints);
         absences.keySet().removeIf(owner -> event.cluster().view().isWritable(owner));
     }
 
-    /** Whether hints grow beyond their limit, so that their delivery must not wait for the throttle. */
-    boolean isHurried(EventContext event) {
-        return event.nanos() < hurriedUntilNanos;
+    /** Whether the delivery to this node must not wait for the throttle. */
+    boolean isHurried(NodeId recipient) {
+        return undelivered.containsKey(recipient);
+    }
+
+    void delivered(NodeId recipient, long bytes) {
+        undelivered.computeIfPresent(recipient, (same, left) -> left > bytes ? left - bytes : null);
+    }
+
+    /** This loop has no hints left for the node. They may have been merged or dropped instead of delivered. */
+    void drained(NodeId recipient) {
+        undelivered.remove(recipient);
     }
 
     /** Ends hints for {@code owner} if they exceed a limit. Returns whether that took a turn of background work. */
@@ -109,15 +123,16 @@ final class HintExpiry {
         boolean mayExpire = event.cluster().view().topology().target() == null
                 && (isOutside || event.cluster().view().isWritable(context.self()));
         if (mayExpire && excessBytes > limits.bytesPerOwner() / HURRY_SHARE) {
-            hurriedUntilNanos = event.nanosIn(HURRY_MILLIS);
+            absence.hurriedUntilNanos = event.nanosIn(HURRY_MILLIS);
         }
+        boolean isHurried = event.nanos() < absence.hurriedUntilNanos;
         // Hints expire only while the ring is stable and this node, if it is a member, can take writes. Then they
         // expire at a limit, or earlier at a node outside the ring.
         if (!mayExpire || !(isLimitReached || isOutside && absentMillis >= OUTSIDE_MILLIS)) {
             absence.nextNanos = event.nanosIn(HintDelivery.IDLE_MILLIS);
-        } else if (isHurried(event) || context.budget().isOpen(event.nanos())) {
-            if (!expire(owner, event)) {
-                absence.nextNanos = event.nanosIn(isOld ? PAUSE_MILLIS : HintDelivery.IDLE_MILLIS);
+        } else if (isHurried || context.budget().isOpen(event.nanos())) {
+            if (!expire(owner, isHurried, event)) {
+                absence.nextNanos = event.nanosIn(isOld && !isHurried ? PAUSE_MILLIS : HintDelivery.IDLE_MILLIS);
             }
             return true;
         }
@@ -128,14 +143,12 @@ final class HintExpiry {
      * Ends some hints. Returns whether there may be more. If a hint of a partition can't be ended now, its other hints
      * wait for a later turn.
      */
-    private boolean expire(NodeId owner, EventContext event) {
+    private boolean expire(NodeId owner, boolean isHurried, EventContext event) {
         Topology topology = event.cluster().view().topology();
         int partitions = topology.settled().partitions();
-        boolean isHurried = isHurried(event);
         int maxBytes =
                 isHurried ? HintDelivery.MAX_BATCH_BYTES : context.budget().sliceBytes(HintDelivery.MAX_BATCH_BYTES);
         int maxHints = isHurried ? HINTS_PER_HURRIED_TURN : HINTS_PER_TURN;
-        List<NodeId> behind = isHurried ? withManyHints() : List.of();
         int expired = 0;
         long readBytes = 0;
         long sentBytes = 0;
@@ -144,11 +157,17 @@ final class HintExpiry {
                 p < partitions && expired < maxHints && readBytes < maxBytes;
                 p = loopPartitions.after(p)) {
             List<NodeId> others = others(topology, p, owner);
-            if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, event) && !behind.contains(other))) {
+            if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, event) && hasRoom(other))) {
                 long room = maxBytes - readBytes;
                 for (Hints.Hint hint : context.hints().next(owner, p, maxHints - expired, room)) {
                     if (!expire(hint, others, event)) {
                         break;
+                    }
+                    if (isHurried && !hint.state().isEmpty()) {
+                        long bytes = StateCodec.sizeHint(hint.state());
+                        others.stream()
+                                .filter(other -> !other.equals(context.self()))
+                                .forEach(other -> undelivered.merge(other, bytes, Long::sum));
                     }
                     expired++;
                     readBytes += StateCodec.sizeHint(hint.state());
@@ -162,10 +181,8 @@ final class HintExpiry {
         return expired == maxHints || readBytes >= maxBytes;
     }
 
-    private List<NodeId> withManyHints() {
-        return context.hints().counts().keySet().stream()
-                .filter(node -> !node.equals(context.self()) && context.hints().bytes(node) > MAX_UNDELIVERED_BYTES)
-                .toList();
+    private boolean hasRoom(NodeId recipient) {
+        return undelivered.getOrDefault(recipient, 0L) < MAX_UNDELIVERED_BYTES;
     }
 
     private boolean isUp(NodeId node, EventContext event) {

@@ -22,6 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class HintCopy implements AutoCloseable {
     private static final int PART_BYTES = 1 << 20;
+    /**
+     * A part is larger by this many times what checkpoints have written since the last one. So however busy they are,
+     * they add only a fraction of the live data to the original before the copy ends.
+     */
+    private static final int COPIED_PER_WRITTEN = 3;
 
     private final StateFile original;
     private final Path path;
@@ -33,8 +38,11 @@ final class HintCopy implements AutoCloseable {
     /** A failure to follow a checkpoint, which must fail only the copy. */
     private @Nullable Throwable failure;
 
+    private long writtenToOriginal;
+
     HintCopy(StateFile original, StorageContext context) throws IOException {
         this.original = original;
+        this.writtenToOriginal = original.writtenBytes();
         this.path = StoreCopy.of(original.file());
         // MVStore would add to the rest of an earlier attempt.
         Files.deleteIfExists(path);
@@ -61,6 +69,16 @@ final class HintCopy implements AutoCloseable {
         if (failure != null) {
             throw new IOException("a checkpoint could not write to " + path + ": " + failure, failure);
         }
+        long dueBytes = PART_BYTES + COPIED_PER_WRITTEN * (original.writtenBytes() - writtenToOriginal);
+        writtenToOriginal = original.writtenBytes();
+        long bytes = 0;
+        while (bytes < dueBytes && !isComplete()) {
+            bytes += copyAndCommit();
+        }
+        return bytes;
+    }
+
+    private long copyAndCommit() {
         long bytes = 0;
         StateCursor hints = original.cursor(Objects.requireNonNull(next));
         for (next = hints.next(); next != null && bytes < PART_BYTES; next = hints.next()) {

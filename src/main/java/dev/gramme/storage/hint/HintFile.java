@@ -6,8 +6,10 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.CopyRoom;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.file.StateKeys.HintId;
@@ -57,6 +59,7 @@ public final class HintFile {
     /** Lets checkpoints and the parts of a copy take turns. This object's lock, which is taken second, is not fair. */
     private final Lock turns = new ReentrantLock(/* fair= */ true);
 
+    private final CopyRoom copyRoom = new CopyRoom();
     private volatile long liveBytes;
     private volatile long records;
 
@@ -145,7 +148,7 @@ public final class HintFile {
                 context.unavailableFiles().used(path);
                 return answer;
             } catch (RuntimeException failure) {
-                if (confirmation.isConfirmedBy(failure) && quarantine(file, failure)) {
+                if (confirmation.isConfirmedBy(failure) && quarantine(file, new BrokenFileException(path, "can't be read: " + failure, failure))) {
                     return null;
                 }
                 if (attempt == DamageConfirmation.ATTEMPTS) {
@@ -167,11 +170,11 @@ public final class HintFile {
      * Returns false if {@code file} was not open any more: then another thread had closed it, which explains the
      * failure.
      */
-    private synchronized boolean quarantine(StateFile file, RuntimeException failure) {
+    private synchronized boolean quarantine(StateFile file, StoreBrokenException broken) {
         if (open != file) {
             return false;
         }
-        quarantine(new StoreBrokenException("the file " + path + " can't be read: " + failure, failure));
+        quarantine(broken);
         return true;
     }
 
@@ -258,8 +261,18 @@ public final class HintFile {
     }
 
     /** Runs {@code action} while nothing else changes the file. */
-    public synchronized <T> T exclusively(Supplier<T> action) {
+    public synchronized <T> @Nullable T exclusively(Supplier<@Nullable T> action) {
         return action.get();
+    }
+
+    /** Pins the last commit. Returns null if there is none. */
+    public synchronized @Nullable PinnedVersion pin() {
+        StateFile file = existing();
+        if (file == null || validVersion == null) {
+            return null;
+        }
+        return new PinnedVersion(
+                file.fileVersion(), file::writtenBytes, () -> open == file, broken -> quarantine(file, broken), file.pin());
     }
 
     /**
@@ -342,7 +355,7 @@ public final class HintFile {
     /** Whether the file is open, and {@code times} as large as its live data. It waits for a write in progress. */
     public synchronized boolean isWorthCompacting(double times) {
         StateFile file = open;
-        return file != null && StoreCopy.isWorthwhile(file.bytes(), liveBytes, times);
+        return file != null && copy == null && StoreCopy.isWorthwhile(file.bytes(), liveBytes, times);
     }
 
     /**
@@ -358,12 +371,18 @@ public final class HintFile {
         try (Closeable blocks = StoreCopy.holdBlocks(path);
                 HintCopy begun = new HintCopy(file, context)) {
             setCopy(begun);
+            copyRoom.reserve(begun.path(), liveBytes);
             try {
                 return copyAndReplace(file, begun, pace);
             } finally {
+                copyRoom.release();
                 setCopy(null);
             }
         }
+    }
+
+    public CopyRoom.Use copyRoom() {
+        return copyRoom.measure();
     }
 
     private synchronized void setCopy(@Nullable HintCopy running) {
@@ -396,6 +415,7 @@ public final class HintFile {
     private void replace(StateFile file, HintCopy complete) throws IOException {
         StateFile.FileVersion copied = complete.finish();
         copy = null;
+        copyRoom.release();
         close(file);
         context.disk().replace(complete.path(), path);
         // Before the mark names a version of the copy.

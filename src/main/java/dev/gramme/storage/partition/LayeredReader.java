@@ -2,12 +2,14 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.names.Gaps;
 import dev.gramme.storage.partition.names.KeyPageScan;
+import dev.gramme.storage.run.IntactStates;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +106,16 @@ final class LayeredReader {
                 MemtableEntry found = newest == null && file != null ? file.entry(record, maxBytes) : newest;
                 return found == null ? MemtableEntry.of(null) : found;
             };
+        });
+    }
+
+    VersionSet intactState(int partition, Key key) {
+        byte[] record = StateKeys.of(key);
+        return read(partition, layer -> {
+            MemtableEntry newest = layer.states().get(record, PackedMap.WHOLE);
+            return newest != null
+                    ? file -> newest.state()
+                    : file -> file == null ? VersionSet.EMPTY : IntactStates.read(file, record);
         });
     }
 }

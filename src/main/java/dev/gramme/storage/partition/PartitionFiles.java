@@ -9,6 +9,7 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.SavedRing;
 import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.run.RunFile;
 import dev.gramme.storage.run.Snapshot;
@@ -118,8 +119,23 @@ public final class PartitionFiles {
         onChange.run();
     }
 
-    boolean isOpen(int partition, RunFile file) {
-        return open.get(partition) == file;
+    /**
+     * Pins the file's last commit. The caller holds the partition's lock.
+     *
+     * @return null if there is no file
+     * @throws StoreBrokenException as {@link #query}
+     */
+    public @Nullable PinnedVersion pin(int partition) {
+        RunFile file = known.has(partition) ? existing(partition) : null;
+        if (file == null) {
+            return null;
+        }
+        return new PinnedVersion(
+                file.fileVersion(),
+                file::writtenBytes,
+                () -> open.get(partition) == file,
+                broken -> quarantine.replaceDamaged(partition, file, broken),
+                file.snapshot()::close);
     }
 
     /** Whether the file certainly has no state for this key, encoded by {@code StateKeys}. It never waits. */

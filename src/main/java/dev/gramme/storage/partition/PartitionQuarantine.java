@@ -5,6 +5,7 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.Quarantine;
 import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.file.CopyRoom;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StoreCopy;
 import dev.gramme.storage.run.RunFile;
@@ -13,6 +14,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +38,11 @@ public final class PartitionQuarantine {
     private final OpenPartitionFiles open;
     private final KnownFiles known;
     private final SalvageQueue salvages;
+    private final CopyRoom salvageRoom = new CopyRoom();
     private final Consumer<String> onDamage;
     private volatile boolean isStarted;
+    /** By partition, the damage that the replay of the log has found in its large file. */
+    private final Map<Integer, StoreBrokenException> deferred = new ConcurrentHashMap<>();
 
     /** @param onDamage receives a sentence about each damaged file, after it was quarantined */
     PartitionQuarantine(StorageContext context, OpenPartitionFiles open, KnownFiles known, Consumer<String> onDamage) {
@@ -48,9 +54,22 @@ public final class PartitionQuarantine {
         this.onDamage = onDamage;
     }
 
-    /** Allows salvages in the background. The replay of the log waits for them, because deltas need their bases. */
+    /** Begins the salvages that have waited for the end of the log's replay. */
     public void start() {
         isStarted = true;
+        deferred.forEach((partition, broken) -> {
+            try {
+                replaceDamaged(partition, broken);
+            } catch (StoreBrokenException alreadyReported) {
+                // The file stays, and its damage is found again.
+            }
+        });
+        deferred.clear();
+    }
+
+    /** Whether the file is damaged, but stays readable until {@link #start}, because deltas need their bases. */
+    public boolean isDeferred(int partition) {
+        return deferred.containsKey(partition);
     }
 
     /** Cancels the salvages in the background. Their files stay as they are. */
@@ -61,6 +80,11 @@ public final class PartitionQuarantine {
     /** Whether the partition's file is being salvaged in the background. Nothing may open it meanwhile. */
     public boolean isSalvaging(int partition) {
         return salvages.contains(partition);
+    }
+
+    /** What the salvage in the background has yet to write. */
+    public long salvageLeftBytes() {
+        return salvageRoom.measure().leftBytes();
     }
 
     /** Reports the file as unavailable because of its salvage, and returns the exception for those who need it. */
@@ -95,7 +119,12 @@ public final class PartitionQuarantine {
             if (open.get(partition) != file) {
                 return false;
             }
-            replace(partition, String.valueOf(broken.getMessage()), /* skipsUnreadable= */ false);
+            if (!isStarted && file != null && takesLong(partition)) {
+                known.recordLoss(partition, () -> deferred.putIfAbsent(partition, broken));
+            } else {
+                replace(partition, String.valueOf(broken.getMessage()), /* skipsUnreadable= */ false);
+                deferred.remove(partition);
+            }
             return true;
         }
     }
@@ -164,15 +193,18 @@ public final class PartitionQuarantine {
         Path path = context.partitionFile(partition);
         // Another name than that of a small salvage, which may begin while a cancelled one is still cleaning up.
         Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".salvaged"));
+        salvageRoom.reserve(copy, known.bytes(partition));
         try {
             StateFile.FileVersion whole = new StateSalvage(context, isWanted)
                     .newFile(partition, path, known.bytes(partition), validVersion, copy, skipsUnreadable);
+            salvageRoom.release();
             synchronized (open.lock(partition)) {
                 if (isWanted.getAsBoolean()) {
                     known.recordLoss(partition, () -> install(partition, what, copy, whole));
                 }
             }
         } finally {
+            salvageRoom.release();
             StateSalvage.delete(context, copy);
         }
     }

@@ -374,6 +374,11 @@ public final class StateStore implements ReplicaStore {
         }
     }
 
+    /** As {@link #read}, for the replay of the log. It treats a damaged file as if its salvage had ended. */
+    public VersionSet readBase(int partition, Key key) {
+        return files.quarantine().isDeferred(partition) ? reader.intactState(partition, key) : read(partition, key);
+    }
+
     @Override
     public boolean isWritable() {
         return admitted.get() == AdmittedWrites.ALL;

@@ -2,8 +2,10 @@ package dev.gramme.storage.run;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Token;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import java.util.List;
@@ -33,6 +35,30 @@ public final class IntactStates {
         this.partitions = partitions;
         this.sources = file.runs().stream().map(ReadableEntries::new).toList();
         this.merged = new MergingCursor(List.copyOf(sources), false);
+    }
+
+    /** Returns the state of one key as a salvage would: empty if the key may lie in the damage. */
+    public static VersionSet read(Snapshot file, byte[] record) {
+        try {
+            for (Run run : file.runs()) {
+                if (mayContain(run, record) && run.find(Section.keyOfState(record)) instanceof RunEntry newest) {
+                    return file.state(newest);
+                }
+            }
+        } catch (StoreBrokenException broken) {
+            if (StoreFailure.of(broken) != StoreFailure.DAMAGED) {
+                throw broken;
+            }
+        }
+        return VersionSet.EMPTY;
+    }
+
+    private static boolean mayContain(Run run, byte[] record) {
+        try {
+            return run.mayContain(StateKeys.token(record));
+        } catch (StoreBrokenException brokenFilter) {
+            return true;
+        }
     }
 
     /** Passes the next key to {@code intact} if its state is intact. Returns false at the end. */

@@ -217,7 +217,7 @@ public final class Scrub implements Runnable {
     private boolean read(int part, long bytesPerSecond, BooleanSupplier isWanted) {
         ScrubTask task = tasks.apply(part);
         try {
-            for (boolean more = true; more && isWanted.getAsBoolean() && awaitBudget(); ) {
+            for (boolean more = true; more && isWanted.getAsBoolean() && awaitBudget(task); ) {
                 long start = System.nanoTime();
                 ScrubSlice slice = task.next();
                 if (budget != null) {
@@ -237,8 +237,9 @@ public final class Scrub implements Runnable {
     }
 
     /** Returns false if the scrub must stop. */
-    private boolean awaitBudget() {
+    private boolean awaitBudget(ScrubTask task) {
         while (!stopping && budget != null && !budget.isOpen(System.nanoTime())) {
+            task.releaseOutdated();
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(BackgroundBudget.RETRY_MILLIS));
         }
         return !stopping;

@@ -14,6 +14,8 @@ import java.util.List;
 record ScrubSlice(long records, long bytes, boolean more, List<ScrubFinding> found) {
     /** There was nothing to read. */
     static final ScrubSlice NOTHING = new ScrubSlice(0, 0, false, List.of());
+    /** The file was replaced during the step, which must be repeated. */
+    static final ScrubSlice RETRY = new ScrubSlice(0, 0, true, List.of());
 
     ScrubSlice {
         found = List.copyOf(found);

@@ -8,6 +8,9 @@ package dev.gramme.storage.scrub;
 public interface ScrubTask {
     ScrubSlice next();
 
+    /** Called again and again while the scrub waits, so that the task does not keep disk space from being reused. */
+    default void releaseOutdated() {}
+
     /** Releases what the task keeps open between slices, whether or not it has finished. */
     default void close() {}
 }

@@ -7,6 +7,9 @@ import java.util.TreeMap;
 
 /** The incomplete partitions of a node in memory: none, until a test marks some. */
 public final class InMemoryIncompletePartitions implements IncompletePartitions {
+    /** Runs before a partition is marked incomplete, and may throw as a failing disk does. */
+    public Runnable marking = () -> {};
+
     private final BitSet damaged = new BitSet();
     private final SortedMap<Integer, Long> losses = new TreeMap<>();
     private final BitSet copied = new BitSet();
@@ -19,6 +22,7 @@ public final class InMemoryIncompletePartitions implements IncompletePartitions 
 
     @Override
     public void markIncomplete(int partition) {
+        marking.run();
         copied.clear(partition);
         losses.put(partition, ++last);
     }

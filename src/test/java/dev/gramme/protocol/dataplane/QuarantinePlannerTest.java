@@ -33,9 +33,12 @@ import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.SortedViews;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import dev.gramme.protocol.tombstone.PurgeStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -193,6 +196,25 @@ class QuarantinePlannerTest {
         assertEquals(List.of(added), dots(kept.get(0)));
         assertEquals(List.of(replacing), dots(kept.get(1)));
         assertTrue(find(planner, P + 1));
+    }
+
+    @Test
+    void a_search_does_not_retry_a_failed_mark_with_each_page() {
+        IntStream.range(0, 400).forEach(i -> mint(key(i), null));
+        AtomicInteger attempts = new AtomicInteger();
+        disk.losses.marking = () -> {
+            attempts.incrementAndGet();
+            throw new UncheckedIOException(new IOException("Input/output error"));
+        };
+        LocalPurgeStore store =
+                new LocalPurgeStore(replica, disk, hints, disk, null, disk.losses, (key, state) -> false, quarantine());
+
+        for (long millis : List.of(0L, 5L, 10L, 1_000L)) {
+            Now now = new Now(millis * EventContext.NANOS_PER_MILLI, cluster.wallMillis());
+            assertFalse(store.findOwnVersions(P, new EventContext(NoPurges.cluster(cluster.view()), now, out)));
+        }
+
+        assertEquals(2, attempts.get());
     }
 
     @Test

@@ -15,11 +15,14 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.LatencySignal;
+import dev.gramme.storage.Fixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -88,6 +91,23 @@ class HintExpiryTest {
             assertTrue(bytes < 3 * limit, node + " has " + bytes + " bytes");
         }
         assertTrue(four.count(MetricEvent.HINT_RETIRED) > 0);
+    }
+
+    @Test
+    void hints_that_cannot_expire_do_not_hurry_the_delivery_to_other_nodes() {
+        MiniCluster four = four(new HintLimits(64, 1_000_000));
+        four.control = node -> new NoBackgroundWork();
+        four.ids.forEach(four::start);
+        List<NodeId> owners = four.owners(KEY);
+        owners.subList(1, 3).forEach(four::down);
+        MemoryDisk fallback = four.disks.get(four.nonOwner(KEY));
+        VersionSet state = Fixture.state(1, "v".repeat(100));
+        owners.forEach(owner -> fallback.apply(new Mutation.SetHint(four.ring.partitionOf(KEY), KEY, owner, state)));
+
+        four.pass(5_000);
+
+        assertTrue(four.count(MetricEvent.HINT_BOUND_MET) > 0);
+        assertEquals(0, four.count(MetricEvent.HINT_DELIVERED));
     }
 
     private static final class NoBackgroundWork implements BackgroundAdmission, BackgroundBudget {

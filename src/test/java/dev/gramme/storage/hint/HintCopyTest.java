@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -99,6 +100,8 @@ class HintCopyTest {
     @ValueSource(booleans = {false, true})
     void a_copy_ends_with_the_changes_of_the_checkpoints_between_its_parts(boolean isMarked) throws IOException {
         change(300);
+        IntStream.range(0, KEYS / 2).forEach(number -> set(number, 50_000));
+        checkpoint();
         AtomicInteger parts = new AtomicInteger();
 
         boolean isReplaced = Fixture.hintFile(storage).compact(bytes -> {
@@ -201,5 +204,27 @@ class HintCopyTest {
         }
 
         assertThat(storage.hints().bytes(OTHER)).isBetween(450_000L, 600_000L);
+    }
+
+    @Test
+    void a_copy_outruns_large_checkpoints_and_has_its_room_reserved() throws IOException {
+        for (int number = 0; number < KEYS; number++) {
+            set(number, 50_000);
+        }
+        checkpoint();
+        AtomicInteger checkpoints = new AtomicInteger();
+
+        boolean isReplaced = Fixture.hintFile(storage).compact(bytes -> {
+            if (checkpoints.incrementAndGet() == 1) {
+                assertThat(Fixture.reservedForCopies(storage)).isBetween(8_000_000L, 10_000_000L);
+            }
+            change(60);
+            return true;
+        });
+
+        assertThat(isReplaced).isTrue();
+        assertThat(checkpoints).hasValueBetween(1, 2);
+        assertThat(Fixture.reservedForCopies(storage)).isZero();
+        check();
     }
 }

@@ -106,6 +106,7 @@ class StateSalvageTest {
         persistNow(storage, set(number(KEYS), state(99, "new")), set(2, state(100, "other")));
         assertThat(storage.checkpoint()).isFalse();
         assertThat(Fixture.partitionFiles(storage).known().has(2)).isTrue();
+        assertThat(Fixture.reservedForCopies(storage)).isGreaterThan((KEYS - 1L) << 20);
 
         finishSalvage();
 
@@ -114,6 +115,7 @@ class StateSalvageTest {
         assertThat(read(storage, number(KEYS))).isEqualTo(state(99, "new"));
         assertThat(Fixture.incomplete(storage)).containsExactly(1);
         assertThat(storage.status().damage()).hasSize(1);
+        assertThat(Fixture.reservedForCopies(storage)).isZero();
         assertThat(storage.status().unavailableFiles()).isEmpty();
     }
 

@@ -2,14 +2,21 @@ package dev.gramme.storage.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.file.PinnedVersion;
+import dev.gramme.storage.file.ReadOnlyStoreFile;
+import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.partition.PartitionCompaction;
 import dev.gramme.storage.partition.PartitionFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,5 +109,61 @@ class PartitionCheckTest {
 
         assertThat(records).isEqualTo(500);
         assertThat(storage.status().damage()).isEmpty();
+    }
+
+    @Test
+    void a_scrub_that_waits_for_its_budget_releases_its_pin_when_the_file_is_written() {
+        fill(1, 1, 100);
+        List<String> events = new ArrayList<>();
+        ScrubTask endless = endlessCheck(() -> events.add("released"));
+        Scrub scrub = new Scrub(files.context().directory(), 1, part -> true, part -> endless);
+        scrub.setBudget(new BackgroundBudget() {
+            private int questions;
+
+            @Override
+            public boolean isOpen(long nowNanos) {
+                events.add("asked");
+                if (++questions == 3) {
+                    fill(1, 1, 100);
+                } else if (questions == 4) {
+                    scrub.stop();
+                }
+                return questions == 1;
+            }
+
+            @Override
+            public int sliceBytes(int mostBytes) {
+                return mostBytes;
+            }
+
+            @Override
+            public void used(long usedBytes, long nowNanos) {}
+        });
+
+        scrub.readAllNow();
+        scrub.run();
+
+        assertThat(events).containsExactly("asked", "asked", "asked", "released", "asked");
+    }
+
+    private FileCheck endlessCheck(Runnable onRelease) {
+        return new FileCheck(file, files.context()) {
+            @Override
+            ScrubSlice withPin(Function<PinnedVersion, ScrubSlice> open) {
+                PinnedVersion real = files.pin(0);
+                return open.apply(new PinnedVersion(
+                        real.version(), real.writtenBytes(), real.isOpen(), real.quarantine(), onRelease));
+            }
+
+            @Override
+            Slices resume(ReadOnlyStoreFile opened, StateFile.FileVersion version) {
+                return end -> ScrubSlice.RETRY;
+            }
+
+            @Override
+            ScrubSlice missing() {
+                return ScrubSlice.NOTHING;
+            }
+        };
     }
 }
