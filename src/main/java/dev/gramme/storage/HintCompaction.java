@@ -66,7 +66,8 @@ final class HintCompaction {
     }
 
     private boolean isDue(double times) {
-        return hints.isWorthCompacting(times) && hints.liveBytes() <= space.measure().copyRoom(space.isFull());
+        return hints.isWorthCompacting(times)
+                && hints.liveBytes() <= space.measure().copyRoom(space.isFull());
     }
 
     private void tryToCompact(double times) {

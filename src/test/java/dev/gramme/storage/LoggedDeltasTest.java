@@ -210,7 +210,8 @@ class LoggedDeltasTest {
         open();
         Fixture.mergeManually(storage);
         logOnly(vote(2));
-        logOnly(new Mutation.SetState(PARTITION, intact, state(2, other), StateDeltas.between(state(1, other), state(2, other))));
+        logOnly(new Mutation.SetState(
+                PARTITION, intact, state(2, other), StateDeltas.between(state(1, other), state(2, other))));
         storage.crash();
         damageValueOfFirstKey();
         CompletableFuture<Boolean> hasStarted = new CompletableFuture<>();

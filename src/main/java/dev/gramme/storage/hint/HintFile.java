@@ -148,7 +148,8 @@ public final class HintFile {
                 context.unavailableFiles().used(path);
                 return answer;
             } catch (RuntimeException failure) {
-                if (confirmation.isConfirmedBy(failure) && quarantine(file, new BrokenFileException(path, "can't be read: " + failure, failure))) {
+                if (confirmation.isConfirmedBy(failure)
+                        && quarantine(file, new BrokenFileException(path, "can't be read: " + failure, failure))) {
                     return null;
                 }
                 if (attempt == DamageConfirmation.ATTEMPTS) {
@@ -272,7 +273,11 @@ public final class HintFile {
             return null;
         }
         return new PinnedVersion(
-                file.fileVersion(), file::writtenBytes, () -> open == file, broken -> quarantine(file, broken), file.pin());
+                file.fileVersion(),
+                file::writtenBytes,
+                () -> open == file,
+                broken -> quarantine(file, broken),
+                file.pin());
     }
 
     /**

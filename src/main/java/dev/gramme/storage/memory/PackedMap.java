@@ -43,6 +43,9 @@ public final class PackedMap {
     private final Cells cells;
     private int root = NONE;
     private long lastSequenceNumber;
+    /** The first 64 turns of the last {@link #find}, from the lowest bit: 1 for right. An insertion repeats them. */
+    private long turns;
+
     private volatile long bytes;
 
     public PackedMap(Cells cells) {
@@ -87,7 +90,7 @@ public final class PackedMap {
             cells.setInt(node, RIGHT, NONE);
             cells.setInt(node, KEY_LENGTH, key.length);
             cells.write(node, KEY, key);
-            root = insert(root, node, key);
+            root = insert(root, node, key, 0);
         } else {
             cells.resize(node, size);
         }
@@ -175,14 +178,16 @@ public final class PackedMap {
     }
 
     /** Adds the subtree's wanted entries to the batch in order. Returns the room that is left, negative if none. */
-    private int collect(int node, byte[] start, boolean backwards, int maxBytes, Deque<Entry> batch, int room) {
+    private int collect(
+            int node, byte @Nullable [] start, boolean backwards, int maxBytes, Deque<Entry> batch, int room) {
         if (node == NONE) {
             return room;
         }
         int left = room;
         // The node is wanted if it is at or above start going forwards, or below start going backwards. If it is not,
-        // neither is the subtree that comes before it.
-        if (compare(start, node) > 0 == backwards) {
+        // neither is the subtree that comes before it. If it is, so is all that follows, which then needs no start.
+        boolean isWanted = start == null || compare(start, node) > 0 == backwards;
+        if (isWanted) {
             left = collect(child(node, backwards ? RIGHT : LEFT), start, backwards, maxBytes, batch, left);
             if (left < 0) {
                 return left;
@@ -194,28 +199,37 @@ public final class PackedMap {
         }
         return left < 0
                 ? left
-                : collect(child(node, backwards ? LEFT : RIGHT), start, backwards, maxBytes, batch, left);
+                : collect(
+                        child(node, backwards ? LEFT : RIGHT),
+                        isWanted ? null : start,
+                        backwards,
+                        maxBytes,
+                        batch,
+                        left);
     }
 
     private int find(byte[] key) {
         int node = root;
-        while (node != NONE) {
+        turns = 0;
+        for (long turn = 1; node != NONE; turn <<= 1) {
             int order = compare(key, node);
             if (order == 0) {
                 break;
             }
+            turns |= order < 0 ? 0 : turn;
             node = child(node, order < 0 ? LEFT : RIGHT);
         }
         return node;
     }
 
     /** Adds a leaf, and rotates it up to where its priority belongs. Returns the subtree's new root. */
-    private int insert(int tree, int leaf, byte[] key) {
+    private int insert(int tree, int leaf, byte[] key, int depth) {
         if (tree == NONE) {
             return leaf;
         }
-        int side = compare(key, tree) < 0 ? LEFT : RIGHT;
-        int below = insert(child(tree, side), leaf, key);
+        boolean isLeft = depth < Long.SIZE ? (turns & (1L << depth)) == 0 : compare(key, tree) < 0;
+        int side = isLeft ? LEFT : RIGHT;
+        int below = insert(child(tree, side), leaf, key, depth + 1);
         if (priority(below) <= priority(tree)) {
             return withChild(tree, side, below);
         }

@@ -35,9 +35,6 @@ final class RecentStates {
     /** Marks a note as unknown. It never matches, because a revision is odd only while the file is changing. */
     private static final int NO_REVISION = 1;
 
-    /** How much of each state a flush copies together with its key. */
-    private static final int READ_AHEAD_BYTES = 2 << 10;
-
     private static final Visibility[] VISIBILITIES = Visibility.values();
 
     private final Cells memory;
@@ -166,6 +163,7 @@ final class RecentStates {
     /** The layer's states up to a sequence number. */
     final class Frozen {
         private final long sequenceNumber = byToken.sequenceNumber();
+        private final long namesSequenceNumber = keysByName.sequenceNumber();
         private final boolean isEmpty = byToken.isEmpty();
         /** The frozen states of the keys that were written again since the freeze. */
         private final PackedMap overwritten = new PackedMap(memory);
@@ -197,11 +195,14 @@ final class RecentStates {
                 private PackedMap.@Nullable Entry lastByToken;
                 private byte[] lastByName = {};
                 private byte[] lastNote = {};
+                private boolean isLastNameFrozen;
+                private int lastReadAheadBytes;
 
                 @Override
-                public Iterator<byte[]> byToken() {
-                    return map(byToken.entries(READ_AHEAD_BYTES), entry -> {
+                public Iterator<byte[]> byToken(int readAheadBytes) {
+                    return map(byToken.entries(readAheadBytes), entry -> {
                         lastByToken = entry;
+                        lastReadAheadBytes = readAheadBytes;
                         return entry.key();
                     });
                 }
@@ -211,6 +212,8 @@ final class RecentStates {
                     PackedMap names = withSortKey ? recordsByName : keysByName;
                     return map(names.entries(PackedMap.WHOLE), name -> {
                         lastNote = name.value();
+                        // A name is put only when its key enters the layer.
+                        isLastNameFrozen = !withSortKey && name.sequenceNumber() <= namesSequenceNumber;
                         lastByName = recordIn(lastNote);
                         return lastByName;
                     });
@@ -220,13 +223,18 @@ final class RecentStates {
                 public @Nullable MemtableEntry get(byte[] record, int maxBytes) {
                     if (lastByToken instanceof PackedMap.Entry last
                             && last.sequenceNumber() <= sequenceNumber
-                            && (maxBytes <= READ_AHEAD_BYTES || last.value().length < READ_AHEAD_BYTES)
+                            && (maxBytes <= lastReadAheadBytes || last.value().length < lastReadAheadBytes)
                             && Arrays.equals(last.key(), record)) {
                         return new MemtableEntry(last.value());
                     }
                     byte[] entry = byToken.getUpTo(sequenceNumber, record, maxBytes);
                     entry = entry == null ? overwritten.get(record, maxBytes) : entry;
                     return entry == null ? null : new MemtableEntry(entry);
+                }
+
+                @Override
+                public boolean contains(byte[] record) {
+                    return (isLastNameFrozen && Arrays.equals(lastByName, record)) || Changes.super.contains(record);
                 }
 
                 @Override

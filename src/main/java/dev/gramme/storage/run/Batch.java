@@ -34,7 +34,7 @@ public final class Batch implements Changes {
     }
 
     @Override
-    public Iterator<byte[]> byToken() {
+    public Iterator<byte[]> byToken(int readAheadBytes) {
         return byToken.keySet().iterator();
     }
 

@@ -13,8 +13,12 @@ import org.jspecify.annotations.Nullable;
  * these, and may include keys for which {@link #get} returns null.
  */
 public interface Changes {
-    /** All keys, in the order of their tokens. */
-    Iterator<byte[]> byToken();
+    /**
+     * All keys, in the order of their tokens.
+     *
+     * @param readAheadBytes how much of each change the caller is likely to {@link #get}
+     */
+    Iterator<byte[]> byToken(int readAheadBytes);
 
     /** The keys with a sort key, or those without, in the order of bucket and name. */
     Iterator<byte[]> byName(boolean withSortKey);
@@ -22,6 +26,11 @@ public interface Changes {
     /** Returns at least the first {@code maxBytes} of the change; null if the key does not belong to the flush. */
     @Nullable
     MemtableEntry get(byte[] record, int maxBytes);
+
+    /** Whether {@link #get} would return a change. */
+    default boolean contains(byte[] record) {
+        return get(record, MemtableEntry.HEADER_BYTES) != null;
+    }
 
     /** Digest, visibility and size of the state that the file has for the key; null if the flush must look it up. */
     default @Nullable StateHeader replaced(byte[] record) {

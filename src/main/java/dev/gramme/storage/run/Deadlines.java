@@ -117,7 +117,10 @@ public final class Deadlines {
 
     /** Returns null if no value of the key will become a stub. */
     public static byte @Nullable [] ofStub(VersionSet state) {
-        long millis = Stub.firstExpiry(state);
+        return ofStub(Stub.firstExpiry(state));
+    }
+
+    static byte @Nullable [] ofStub(long millis) {
         return millis == Stub.NEVER
                 ? null
                 : new ByteWriter(16).int32(STUB).int64(millis).toBytes().array();

@@ -4,6 +4,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Invariants;
+import dev.gramme.model.version.Stub;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.storage.compression.Compression;
@@ -12,12 +14,15 @@ import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Flush {
     private static final int WHOLE = Integer.MAX_VALUE;
+    private static final int READ_AHEAD_BYTES = 2 << 10;
+    private static final int TOKEN_SLOTS = 1 << 18;
 
     private final RunFile file;
     private final Snapshot before;
@@ -48,6 +55,12 @@ final class Flush {
     private boolean hasPurgeTimes;
     private boolean hasStubTimes;
     private boolean hasItems;
+    /** The first change's header. Most others are of the same kind, which saves the pass by name a search for each. */
+    private @Nullable MemtableEntry usual;
+    /** By {@link #slotOf}, the keys that may differ from {@link #usual} in their visibility, or in being removed. */
+    private final BitSet unusual = new BitSet();
+    /** From the pass for purges, in token order, the first expiry of each change whose visibility is uncertain. */
+    private final LongStream.Builder firstExpiries = LongStream.builder();
 
     private final PendingPages values;
     private final Compression compression = new Compression();
@@ -71,15 +84,18 @@ final class Flush {
         // whose state follows in RECORDS. NAMES lists the other keys by name. These passes also collect the sums and
         // the flags for the later sections.
         run.addAll(entries(
-                changes.byToken(),
+                changes.byToken(READ_AHEAD_BYTES),
                 (record, header) -> StateKeys.hasSortKey(record) ? header(record, header) : state(record)));
         run.addAll(entries(changes.byName(true), (record, header) -> state(record)));
-        run.addAll(entries(changes.byName(false), this::name));
+        run.addAll(entries(changes.byName(false), this::headerOfSameKind, this::name));
         if (hasPurgeTimes) {
-            run.addAll(entries(changes.byToken(), this::purgeTime));
+            run.addAll(entries(changes.byToken(READ_AHEAD_BYTES), this::purgeTime));
         }
         if (hasStubTimes) {
-            run.addAll(entries(changes.byToken(), this::stubTime));
+            PrimitiveIterator.OfLong expiries = firstExpiries.build().iterator();
+            run.addAll(entries(
+                    changes.byToken(MemtableEntry.HEADER_BYTES),
+                    (record, header) -> stubTime(record, header, expiries)));
         }
         if (hasItems) {
             run.addAll(new MergingCursor(
@@ -105,12 +121,39 @@ final class Flush {
 
     /** @param entry makes a section's entry from a key and the header of its change; null if it needs none */
     private EntryCursor entries(Iterator<byte[]> records, BiFunction<byte[], MemtableEntry, @Nullable RunEntry> entry) {
+        return entries(records, record -> changes.get(record, MemtableEntry.HEADER_BYTES), entry);
+    }
+
+    private EntryCursor entries(
+            Iterator<byte[]> records,
+            Function<byte[], @Nullable MemtableEntry> headers,
+            BiFunction<byte[], MemtableEntry, @Nullable RunEntry> entry) {
         return EntryCursor.of(records, record -> {
-            MemtableEntry header = changes.get(record, MemtableEntry.HEADER_BYTES);
+            MemtableEntry header = headers.apply(record);
             RunEntry made = header == null ? null : entry.apply(record, header);
             // A removal marker is left out if no older run can have the key.
             return made != null && made.isRemoval() && !Merge.mayHide(made, before.runs()) ? null : made;
         });
+    }
+
+    private static int slotOf(byte[] record) {
+        return Math.floorMod(StateKeys.token(record), TOKEN_SLOTS);
+    }
+
+    private void noteKind(byte[] record, MemtableEntry change) {
+        if (usual == null) {
+            usual = new MemtableEntry(Arrays.copyOf(change.bytes(), MemtableEntry.HEADER_BYTES));
+        } else if (change.visibility() != usual.visibility() || change.isRemoval() != usual.isRemoval()) {
+            unusual.set(slotOf(record));
+        }
+    }
+
+    /** The digest in the result may be that of another key. */
+    private @Nullable MemtableEntry headerOfSameKind(byte[] record) {
+        if (unusual.get(slotOf(record))) {
+            return changes.get(record, MemtableEntry.HEADER_BYTES);
+        }
+        return changes.contains(record) ? usual : null;
     }
 
     private MemtableEntry whole(byte[] record) {
@@ -138,13 +181,14 @@ final class Flush {
      */
     private RunEntry state(byte[] record) {
         byte[] key = Section.keyOfState(record);
-        StateHeader known = changes.replaced(record);
+        StateHeader known = file.isSurelyAbsent(record) ? StateHeader.ABSENT : changes.replaced(record);
         RunEntry stored = known == null ? before.find(key, record) : null;
         StateHeader replaced = known == null ? StateHeader.of(stored) : known;
         List<LargeValues.Reference> unused =
                 new ArrayList<>(stored == null ? List.of() : SplitState.references(stored));
 
         MemtableEntry change = whole(record);
+        noteKind(record, change);
         RunEntry entry = change.isRemoval()
                 ? RunEntry.removal(key, record)
                 : SplitState.entry(key, change, value -> keepOrStore(value, unused));
@@ -216,14 +260,18 @@ final class Flush {
         if (change.visibility() == Visibility.VISIBLE) {
             return keepsVisibility(record, change) ? null : RunEntry.removal(key, record);
         }
-        byte[] deadline = Deadlines.ofPurge(whole(record).state());
+        VersionSet state = whole(record).state();
+        if (change.visibility() == Visibility.UNCERTAIN) {
+            firstExpiries.add(Stub.firstExpiry(state));
+        }
+        byte[] deadline = Deadlines.ofPurge(state);
         return deadline == null ? RunEntry.removal(key, record) : RunEntry.plain(key, deadline);
     }
 
-    private @Nullable RunEntry stubTime(byte[] record, MemtableEntry change) {
+    private @Nullable RunEntry stubTime(byte[] record, MemtableEntry change, PrimitiveIterator.OfLong expiries) {
         byte[] key = Deadlines.key(Deadlines.stubIndex(), record);
         if (change.visibility() == Visibility.UNCERTAIN
-                && Deadlines.ofStub(whole(record).state()) instanceof byte[] deadline) {
+                && Deadlines.ofStub(expiries.nextLong()) instanceof byte[] deadline) {
             return RunEntry.plain(key, deadline);
         }
         StateHeader replaced = changes.replaced(record);

@@ -26,7 +26,7 @@ public final class ForgedRuns {
     public static void addWithoutName(PartitionFiles files, int partition, Key key, VersionSet state) {
         files.writer().flush(partition, revision -> new Changes() {
             @Override
-            public Iterator<byte[]> byToken() {
+            public Iterator<byte[]> byToken(int readAheadBytes) {
                 return List.of(StateKeys.of(key)).iterator();
             }
 
