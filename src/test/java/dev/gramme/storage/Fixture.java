@@ -236,7 +236,7 @@ public final class Fixture {
         return storage.engine.stores.partitionFiles();
     }
 
-    /** What the disk's budget has set aside for the copies in progress. */
+    /** The bytes that the disk's budget has set aside for the copies in progress. */
     public static long reservedForCopies(NodeStorage storage) {
         return storage.engine.space.measure().runningCopyBytes();
     }

@@ -82,7 +82,7 @@ public final class PartitionQuarantine {
         return salvages.contains(partition);
     }
 
-    /** What the salvage in the background has yet to write. */
+    /** The bytes that the salvage in the background has yet to write. */
     public long salvageLeftBytes() {
         return salvageRoom.measure().leftBytes();
     }
