@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * The timer queue of {@link OperationTable}: a binary min-heap of wake-up times, each with the id of an operation. It
  * holds ids, not operations, so an operation that has ended can be garbage-collected at once. Entries are never
- * cancelled; a stale one leaves the heap when its time comes.
+ * cancelled; a stale one leaves the heap once it is the earliest.
  */
 final class Deadlines {
     private long[] atNanos = new long[64];
@@ -31,7 +31,13 @@ final class Deadlines {
         ids[hole] = id;
     }
 
-    boolean isDue(long nowNanos) {
+    boolean isEmpty() { return size == 0; }
+
+long firstNanos() { return atNanos[0]; }
+
+long firstId() { return ids[0]; }
+
+boolean isDue(long nowNanos) {
         return size > 0 && atNanos[0] <= nowNanos;
     }
 

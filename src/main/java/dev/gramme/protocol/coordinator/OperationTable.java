@@ -186,7 +186,13 @@ public final class OperationTable {
         }
     }
 
-    public void wakeDue(EventContext event) {
+    /** Returns the earliest timer of an operation in progress; {@link Operation#NEVER} if there is none. */
+public long dueNanos() {
+while (!deadlines.isEmpty() && !byId.containsKey(deadlines.firstId())) { deadlines.poll(); }
+return deadlines.isEmpty() ? Operation.NEVER : deadlines.firstNanos();
+}
+
+public void wakeDue(EventContext event) {
         while (deadlines.isDue(event.nanos())) {
             Operation operation = byId.get(deadlines.poll());
             if (operation != null) {

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class DataPlane {
-    /** Time between two ticks while a request waits, and so the precision of all deadlines. */
+    /** The shortest time between two ticks, and so the precision of all deadlines. */
     public static final int TICK_MILLIS = 5;
 
     private static final long NONE = -1;
@@ -158,8 +158,7 @@ public final class DataPlane {
     }
 
     /**
-     * When the next {@link DataEvent.Tick} is due. Each event can make it earlier. A tick that comes too early does no
-     * harm.
+     * When the next {@link DataEvent.Tick} is due. Each event can change that. An early tick does no harm.
      */
     public long dueNanos(long nowNanos) {
         return nextTick.dueNanos(nowNanos);
@@ -245,7 +244,7 @@ public final class DataPlane {
                 parts.exchanges.initiator().compareNow(repair.bucket(), context);
                 parts.indexes.repair(repair.bucket());
             }
-            case DataEvent.Tick tick -> parts.tasks.tick(context);
+            case DataEvent.Tick tick -> nextTick.tick(parts.tasks, context);
         }
     }
 
@@ -295,7 +294,7 @@ public final class DataPlane {
             }
         }
         parts.outbox.eventEnded();
-        nextTick.eventEnded(event, done.isEmpty(), parts.tasks::isAnyBusy, context.nanos());
+        nextTick.eventEnded(event, parts.tasks, context.nanos());
         return done;
     }
 

@@ -1,5 +1,8 @@
 package dev.gramme.protocol.dataplane;
 
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
@@ -7,24 +10,26 @@ import dev.gramme.protocol.message.Message;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides when a data plane needs its next tick, the timer event that drives its timeouts and background work. Without
- * this, an idle node would spend its time on ticks. Not thread-safe.
+ * Decides when a data plane needs its next tick, the timer event that drives its timeouts and background work. Not
+ * thread-safe.
  *
- * <p>The plane is <em>awake</em>, and is ticked every {@link DataPlane#TICK_MILLIS} ms, while requests, transfers or
- * exchanges are in progress, while the throttle holds background work back, and for a moment after each event other
- * than a tick without effects. Otherwise it is ticked twice a second.
+ * <p>Requests have deadlines, and the plane sleeps until the earliest, but for half a second at most. So a request that
+ * is answered in time causes no tick. Background work polls instead: the plane is <em>awake</em>, and is ticked every
+ * {@link DataPlane#TICK_MILLIS} ms, while a task is busy, while the throttle holds work back, and for a moment after
+ * each step of such work.
+ *
+ * <p>A tick is due a whole number of these intervals after the last one, so that nearby deadlines share it.
  */
 final class NextTick {
+
     /**
-     * How long ticks stay frequent after an event. Work that is still due afterwards, such as another attempt to
-     * deliver hints, can wait for the slow tick.
+     * How long ticks stay frequent after a step of background work. Work that is still due afterwards, such as another
+     * attempt to deliver hints, can wait for the slow tick.
      */
     static final long AWAKE_NANOS = 100_000_000L;
-    /**
-     * The same after a request, so that a client that sends one a second finds the loop's code and data in the CPU's
-     * caches.
-     */
-    static final long AWAKE_AFTER_REQUEST_NANOS = 1_000_000_000L;
+
+    /** A tick follows this many events, so that the work which requests leave behind keeps up with them. */
+    static final int EVENTS_PER_TICK = 32;
     /**
      * The time between ticks while the plane is not awake. {@link StaleRequestGuard} takes a gap of a second between
      * two events for a pause of the whole process, such as a long garbage collection, and then refuses writes for a
@@ -34,12 +39,14 @@ final class NextTick {
 
     private static final long BUSY_INTERVAL_NANOS = DataPlane.TICK_MILLIS * 1_000_000L;
 
-    /** False until the first event has ended. The two times below mean nothing before that. */
+    /** False until the first event has ended. The times below mean nothing before that. */
     private boolean started;
-    /** Whether a budget has refused background work during the current event. */
+    /** Whether a budget has refused background work during or after the last tick. */
     private boolean isWorkHeldBack;
 
-    private long awakeUntilNanos;
+    private int eventsSinceTick;
+private long tickedNanos;
+private long awakeUntilNanos;
     private long dueNanos;
 
     /**
@@ -78,51 +85,63 @@ final class NextTick {
         return started ? dueNanos : nowNanos;
     }
 
-    /**
-     * Schedules the next tick. Must be called at the end of each event.
-     *
-     * @param isIdle describes this event alone: it had no effects, so it sent, wrote and counted nothing
-     * @param isBusy describes the plane: something is still in progress that needs frequent ticks. Both are true if,
-     *     for example, a tick finds that a request is still waiting for its replies
-     */
-    void eventEnded(DataEvent event, boolean isIdle, BooleanSupplier isBusy, long nowNanos) {
-        boolean isTick = event instanceof DataEvent.Tick;
-        // Every event keeps the plane awake, except a tick that did nothing: if that did too, the plane would never
-        // rest. The very first event always does, to initialize awakeUntilNanos.
-        if (!isTick || !isIdle || !started) {
-            stayAwake(isRequest(event) ? AWAKE_AFTER_REQUEST_NANOS : AWAKE_NANOS, nowNanos);
-        }
-        boolean isAwake = isWorkHeldBack || nowNanos - awakeUntilNanos < 0 || isBusy.getAsBoolean();
-        long next = nowNanos + (isAwake ? BUSY_INTERVAL_NANOS : IDLE_INTERVAL_NANOS);
-        // A tick (or the first event) schedules the next tick afresh. Any other event may only bring it forward, or a
-        // steady stream of events would postpone it forever.
-        if (isTick || !started || next - dueNanos < 0) {
-            dueNanos = next;
-        }
-        started = true;
+    /** Runs the tasks of a tick. */
+    void tick(Tasks tasks, EventContext context) {
         isWorkHeldBack = false;
-    }
-
-    /** Keeps the plane awake for at least {@code nanos} from now; never shortens that time. */
-    private void stayAwake(long nanos, long nowNanos) {
-        if (!started || nowNanos + nanos - awakeUntilNanos > 0) {
-            awakeUntilNanos = nowNanos + nanos;
+        if (tasks.tick(context)) {
+            awakeUntilNanos = context.nanos() + AWAKE_NANOS;
         }
     }
 
-    /**
-     * Whether the event is a read or write of a key that this node coordinates, or another node's request about a key.
-     * Gets and other nodes' requests in {@link ChangeStream#PAGES}, the hidden bucket of change streams, do not count:
-     * a node polls a key there for as long as clients wait for changes, which must not keep an otherwise idle plane
-     * awake.
-     */
-    private static boolean isRequest(DataEvent event) {
-        return event instanceof DataEvent.Put
-                || event instanceof DataEvent.PutTogether
-                || event instanceof DataEvent.Renew
-                || (event instanceof DataEvent.Get get
-                        && !get.command().key().bucket().equals(ChangeStream.PAGES))
-                || (event instanceof DataEvent.Received(var from, Message.KeyRequest request)
-                        && !request.key().bucket().equals(ChangeStream.PAGES));
+    /** Schedules the next tick. Must be called at the end of each event. */
+    void eventEnded(DataEvent event, Tasks tasks, long nowNanos) {
+        if (!started || mayStartBackgroundWork(event)) {
+            awakeUntilNanos = nowNanos + AWAKE_NANOS;
+        }
+        boolean isAfresh = !started || event instanceof DataEvent.Tick;
+        started = true;
+        if (isAfresh) {
+            tickedNanos = nowNanos;
+            eventsSinceTick = 0;
+        }
+        boolean isAwake = ++eventsSinceTick > EVENTS_PER_TICK
+                || isWorkHeldBack
+                || nowNanos < awakeUntilNanos
+                || tasks.isAnyBusy();
+        long wantedNanos = isAwake ? nowNanos : Math.min(tickedNanos + IDLE_INTERVAL_NANOS, tasks.dueNanos());
+        // An overdue tick stays overdue, or a steady stream of events would postpone it forever.
+        if (isAfresh || Math.max(wantedNanos, dueNanos) > nowNanos) {
+            long intervals = Math.ceilDiv(Math.max(wantedNanos, nowNanos + 1) - tickedNanos, BUSY_INTERVAL_NANOS);
+            dueNanos = tickedNanos + intervals * BUSY_INTERVAL_NANOS;
+        }
+    }
+
+    /** False for the steps of requests, and for ticks, whose tasks tell. */
+    private static boolean mayStartBackgroundWork(DataEvent event) {
+        if (event instanceof DataEvent.Received received) {
+            return !isOfCoordinator(received.message());
+        }
+        if (event instanceof DataEvent.ClientRequest) {
+            return event instanceof DataEvent.Restore;
+        }
+        if (event instanceof DataEvent.ReadEnded ended) {
+            return ended.read().work() != null;
+        }
+        if (event instanceof DataEvent.Loaded loaded) {
+            return loaded.get() == null;
+        }
+        return !(event instanceof DataEvent.Persisted
+                || event instanceof DataEvent.Tick
+                || event instanceof DataEvent.PutTogether);
+    }
+
+    private static boolean isOfCoordinator(Message message) {
+        if (message instanceof Message.KeyRequest request) {
+            return RequestIds.originOf(request.id()) == RequestOrigin.COORDINATOR;
+        }
+        if (message instanceof Message.KeyReply reply) {
+            return RequestIds.originOf(reply.id()) == RequestOrigin.COORDINATOR;
+        }
+        return message instanceof ListRequest || message instanceof Message.CoordinatePage;
     }
 }

@@ -256,24 +256,25 @@ final class PlaneComponents {
     }
 
     /**
-     * Lists the tasks of a tick, each with an optional test of whether it needs frequent ticks now.
+     * Lists the tasks of a tick, each with its deadline or an optional test of whether it needs frequent ticks now.
      *
      * <p>The order matters. The outbox has an entry for each write that indexes, change streams or the sweep have yet
      * to process. It and these consumers must run before the tick writes any state, or they could drop an entry that
      * such a write has just renewed. The indexes are the first task that may write states, apart from stubs.
      */
     private Tasks tasksInOrder() {
-        return new Tasks()
+        return new Tasks(() -> effects.get().size())
                 .add(expiredValues::tick, expiredValues::isBusy)
                 .add(requests::tick, requests::isBusy)
                 .add(context -> parked.tick(context, effects.get()), parked::isBusy)
                 .add(outbox::tick, outbox::isScanning)
-                .add(context -> sweep.tick(context, this::reportOverdue))
+                .addTimed(context -> sweep.tick(context, this::reportOverdue), sweep::dueNanos)
                 .add(notices::tick, notices::isBusy)
                 .add(indexes::tick, indexes::isBusy)
                 .add(this::readExpiredValues)
                 .add(expiredValues::readStrongValues)
-                .add(coordinator::tick, () -> coordinator.requestsInFlight() + writerDelay.heldAnswers() > 0)
+                .addTimed(coordinator::tick, coordinator::dueNanos)
+.pollWhile(() -> writerDelay.heldAnswers() > 0)
                 .add(bulkCopies::tick, bulkCopies::isBusy)
                 .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
                 .add(exchanges::tick, exchanges.initiator()::isBusy)

@@ -61,7 +61,9 @@ public final class PlaneEffects implements Effects {
         return taken;
     }
 
-    public void add(DataEffect effect) {
+    int size() { return effects.size(); }
+
+public void add(DataEffect effect) {
         effects.add(effect);
     }
 

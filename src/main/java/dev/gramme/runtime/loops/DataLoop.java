@@ -92,7 +92,7 @@ public final class DataLoop implements AutoCloseable {
     private final class Ticks implements SerialLoop.Ticks {
         @Override
         public long dueNanos(long nowNanos) {
-            return plane.dueNanos(nowNanos);
+            return pending.tickDueNanos(nowNanos);
         }
 
         @Override

@@ -55,7 +55,9 @@ final class PendingAnswers {
         waits.eventBegins(event, queuedNanos, nowNanos);
     }
 
-    /** Passes the outcome to the client of the request, if it has one. */
+    long tickDueNanos(long nowNanos) { return waits.tickDueNanos(nowNanos); }
+
+/** Passes the outcome to the client of the request, if it has one. */
     void answer(long request, Object outcome) {
         // The plane answers each kind of event with the outcome that its client expects.
         @SuppressWarnings("unchecked")
@@ -63,7 +65,8 @@ final class PendingAnswers {
         if (client instanceof TracedRequest<?> traced) {
             waits.answered(traced, outcome);
         }
-        if (client != null) {
+        if (clients.isEmpty()) { waits.allAnswered(); }
+if (client != null) {
             client.accept(outcome);
             notifyIfIdle();
         }

@@ -1,5 +1,14 @@
 package dev.gramme.protocol.dataplane;
 
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import dev.gramme.model.request.GetOutcome;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,7 +36,7 @@ import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** A node without requests needs few ticks. */
+/** A node needs few ticks unless it is busy. */
 class IdleNodeTest {
     private static final long MILLI = 1_000_000;
     private static final long SECOND = 1_000 * MILLI;
@@ -55,26 +64,60 @@ class IdleNodeTest {
         assertTrue(ticks <= 21, ticks + " ticks in 10 s");
     }
 
-    @Test
-    void a_request_keeps_a_data_plane_awake_for_a_second() {
-        tickDataPlane(2 * SECOND);
-        data.handle(new DataEvent.Get(1, new GetCommand(Key.of("b", "k"), RequestOptions.DEFAULT)), now(nowNanos));
+    @ParameterizedTest
+@EnumSource(names = {"SIBLINGS", "STRONG"})
+void requests_that_are_answered_in_time_cause_no_ticks(ConflictPolicy policy) {
+MiniCluster cluster = restingCluster(policy);
+int whenIdle = cluster.sleep(10_000);
 
-        assertEquals(nowNanos + DataPlane.TICK_MILLIS * MILLI, data.dueNanos(nowNanos));
-        assertTrue(tickDataPlane(SECOND) >= 190);
-        tickDataPlane(SECOND / 2);
-        assertTrue(tickDataPlane(10 * SECOND) <= 21);
-    }
+int ticks = 0;
+for (int i = 0; i < 50; i++) {
+Key key = Key.of("b", "k" + i);
+NodeId at = cluster.ids.get(i % 4);
+cluster.send(at, cluster.command(key, CausalContext.EMPTY, "v"));
+ticks += cluster.sleep(100);
+long get = cluster.send(at, new GetCommand(key, RequestOptions.DEFAULT));
+assertInstanceOf(GetOutcome.Read.class, cluster.gets.get(get));
+ticks += cluster.sleep(100);
+}
 
-    @Test
-    void the_read_of_the_head_of_a_stream_keeps_it_awake_only_for_a_moment() {
-        tickDataPlane(2 * SECOND);
-        data.handle(
-                new DataEvent.Get(1, new GetCommand(new Shard("b", 1, 0).head(), RequestOptions.DEFAULT)),
-                now(nowNanos));
+assertEquals(whenIdle, ticks);
+}
 
-        assertTrue(tickDataPlane(2 * SECOND) <= 25);
-    }
+@Test
+void a_sleeping_plane_wakes_for_the_deadline_of_a_request() {
+MiniCluster cluster = restingCluster(ConflictPolicy.SIBLINGS);
+cluster.lost = flight -> true;
+long get = cluster.send(SELF, new GetCommand(Key.of("b", "k"), MiniCluster.options(2, 2, true, 230)));
+
+int ticks = cluster.sleep(225);
+assertNull(cluster.gets.get(get));
+ticks += cluster.sleep(5);
+
+assertNotNull(cluster.gets.get(get));
+assertTrue(ticks <= 8, ticks + " ticks");
+}
+
+@Test
+void a_stream_of_requests_makes_a_tick_due_and_does_not_postpone_it() {
+tickDataPlane(2 * SECOND);
+data.handle(new DataEvent.Tick(), now(nowNanos));
+
+for (int i = 1; i <= 100; i++) {
+GetCommand get = new GetCommand(Key.of("b", "k"), RequestOptions.DEFAULT);
+data.handle(new DataEvent.Get(i, get), now(nowNanos + i * MILLI));
+}
+
+assertEquals(nowNanos + 35 * MILLI, data.dueNanos(nowNanos + 100 * MILLI));
+}
+
+/** Returns a cluster whose first exchanges are over. */
+private static MiniCluster restingCluster(ConflictPolicy policy) {
+MiniCluster cluster = new MiniCluster(4, 3);
+cluster.bucket("b", policy);
+cluster.sleep(40_000);
+return cluster;
+}
 
     @Test
     void an_exchange_keeps_a_data_plane_awake_until_it_is_over() {

@@ -45,9 +45,9 @@ class WaitObserverTest {
     private RequestTrace trace;
     private TracedRequest<Object> request;
 
-    /** The time of the last tick. */
+    
     private long now() {
-        return plane.dueNanos(0) - DataPlane.TICK_MILLIS * MILLI;
+        return cluster.nanos();
     }
 
     private void observe(NodeId at, DataEvent asked) {
@@ -91,6 +91,19 @@ class WaitObserverTest {
     }
 
     @Test
+void the_loop_ticks_for_samples_only_while_a_client_waits() {
+cluster.pass(1_000);
+cluster.silentlyDown(owners.getLast());
+put(owners.getFirst());
+observer.eventBegins(new DataEvent.Persisted(new WriteId(1)), now(), now());
+assertThat(observer.tickDueNanos(now())).isEqualTo(now() + 10 * MILLI);
+
+observer.allAnswered();
+
+assertThat(observer.tickDueNanos(now())).isGreaterThan(now() + 10 * MILLI);
+}
+
+@Test
     void a_silent_owner_is_blamed_and_not_the_fallback_that_answers_for_it() {
         cluster.silentlyDown(owners.getLast());
         put(owners.getFirst());
