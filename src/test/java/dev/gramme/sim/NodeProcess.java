@@ -515,9 +515,11 @@ public final class NodeProcess {
         ticksAt[loop + 1] = Long.MAX_VALUE;
         if (node.isPaused()) {
             tickAfter(loop, DataPlane.TICK_MILLIS * Timeline.MILLI);
-        } else if (loop != CONTROL && planes.get(loop).dueNanos(node.now().nanos()) > node.now().nanos()) {
-// The request that needed this tick has ended.
-tickWhenDue(loop); } else {
+        } else if (loop != CONTROL
+                && planes.get(loop).dueNanos(node.now().nanos()) > node.now().nanos()) {
+            // The request that needed this tick has ended.
+            tickWhenDue(loop);
+        } else {
             handle(loop, loop == CONTROL ? new ControlEvent.Tick() : new DataEvent.Tick());
             if (loop == CONTROL && reportedForces != node.disk().forces()) {
                 reportedForces = node.disk().forces();

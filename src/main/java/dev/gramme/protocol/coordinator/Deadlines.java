@@ -31,13 +31,19 @@ final class Deadlines {
         ids[hole] = id;
     }
 
-    boolean isEmpty() { return size == 0; }
+    boolean isEmpty() {
+        return size == 0;
+    }
 
-long firstNanos() { return atNanos[0]; }
+    long firstNanos() {
+        return atNanos[0];
+    }
 
-long firstId() { return ids[0]; }
+    long firstId() {
+        return ids[0];
+    }
 
-boolean isDue(long nowNanos) {
+    boolean isDue(long nowNanos) {
         return size > 0 && atNanos[0] <= nowNanos;
     }
 

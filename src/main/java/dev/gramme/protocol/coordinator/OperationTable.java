@@ -187,12 +187,14 @@ public final class OperationTable {
     }
 
     /** Returns the earliest timer of an operation in progress; {@link Operation#NEVER} if there is none. */
-public long dueNanos() {
-while (!deadlines.isEmpty() && !byId.containsKey(deadlines.firstId())) { deadlines.poll(); }
-return deadlines.isEmpty() ? Operation.NEVER : deadlines.firstNanos();
-}
+    public long dueNanos() {
+        while (!deadlines.isEmpty() && !byId.containsKey(deadlines.firstId())) {
+            deadlines.poll();
+        }
+        return deadlines.isEmpty() ? Operation.NEVER : deadlines.firstNanos();
+    }
 
-public void wakeDue(EventContext event) {
+    public void wakeDue(EventContext event) {
         while (deadlines.isDue(event.nanos())) {
             Operation operation = byId.get(deadlines.poll());
             if (operation != null) {

@@ -1,13 +1,11 @@
 package dev.gramme.protocol.dataplane;
 
-import dev.gramme.protocol.message.ListRequest;
-import dev.gramme.protocol.core.RequestOrigin;
-import dev.gramme.protocol.core.EventContext;
-import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
-import java.util.function.BooleanSupplier;
 
 /**
  * Decides when a data plane needs its next tick, the timer event that drives its timeouts and background work. Not
@@ -45,8 +43,8 @@ final class NextTick {
     private boolean isWorkHeldBack;
 
     private int eventsSinceTick;
-private long tickedNanos;
-private long awakeUntilNanos;
+    private long tickedNanos;
+    private long awakeUntilNanos;
     private long dueNanos;
 
     /**

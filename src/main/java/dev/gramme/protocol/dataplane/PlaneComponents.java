@@ -274,7 +274,7 @@ final class PlaneComponents {
                 .add(this::readExpiredValues)
                 .add(expiredValues::readStrongValues)
                 .addTimed(coordinator::tick, coordinator::dueNanos)
-.pollWhile(() -> writerDelay.heldAnswers() > 0)
+                .pollWhile(() -> writerDelay.heldAnswers() > 0)
                 .add(bulkCopies::tick, bulkCopies::isBusy)
                 .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
                 .add(exchanges::tick, exchanges.initiator()::isBusy)

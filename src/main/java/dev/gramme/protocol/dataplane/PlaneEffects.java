@@ -61,9 +61,11 @@ public final class PlaneEffects implements Effects {
         return taken;
     }
 
-    int size() { return effects.size(); }
+    int size() {
+        return effects.size();
+    }
 
-public void add(DataEffect effect) {
+    public void add(DataEffect effect) {
         effects.add(effect);
     }
 

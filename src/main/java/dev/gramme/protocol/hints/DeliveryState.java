@@ -24,6 +24,9 @@ final class DeliveryState {
     final PolledLoad load = new PolledLoad(BackgroundWork.HINTS);
     /** Whether a hint of the current batch could not be read or delivered. */
     boolean failed;
+
+    /** When the current batch was sent. */
+    long sentNanos;
     /**
      * The partition with which the next batch begins. After a failure, that is the one after the failed batch, so that
      * a hint that can't be delivered does not delay the others.

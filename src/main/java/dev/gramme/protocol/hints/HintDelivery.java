@@ -8,6 +8,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -57,6 +58,15 @@ public final class HintDelivery {
      * a batch while {@link HintExpiry} hurries.
      */
     private static final int FAR_BATCHES = 16;
+
+    /** The cost of a hint besides its bytes: a write at its owner, a reply, and another write that drops it here. */
+    static final int HINT_COST_BYTES = 4 * BackgroundBudget.KEY_COST_BYTES;
+
+    /**
+     * Under load, an owner rests this many times as long as its last batch took, up to {@link #IDLE_MILLIS}. All nodes
+     * deliver to it at once, and this node's budget can't see how busy that makes it.
+     */
+    private static final int REST_FACTOR = 4;
 
     /** Port: the node that holds the hints. */
     public interface Holder {
@@ -191,6 +201,7 @@ public final class HintDelivery {
             owner.backoff.pause(IDLE_MILLIS, event.nanos());
         }
         owner.failed = false;
+        owner.sentNanos = event.nanos();
         sendBatch(id, owner, selected, event);
     }
 
@@ -227,7 +238,7 @@ public final class HintDelivery {
         if (taken > 0) {
             // Hurried batches would use up the rate of all other background work.
             if (!isHurried) {
-                context.budget().used(bytes, event.nanos());
+                context.budget().used(bytes + (long) taken * HINT_COST_BYTES, event.nanos());
             }
             deliveries.took(id);
             deliveredLast = true;
@@ -352,9 +363,19 @@ public final class HintDelivery {
                 if (owner.failed) {
                     backOff(owner, event);
                 } else {
-                    owner.backoff.reset();
+                    rest(hint.owner(), owner, event);
                 }
             }
+        }
+    }
+
+    private void rest(NodeId id, DeliveryState owner, EventContext event) {
+        owner.backoff.reset();
+        if (context.budget().yieldsToClients() && !expiry.isHurried(id)) {
+            long tookNanos = event.nanos() - owner.sentNanos;
+            long busyMillis = tookNanos / EventContext.NANOS_PER_MILLI
+                    - event.cluster().sites().extraMillis(id);
+            owner.backoff.pause(Math.clamp(REST_FACTOR * busyMillis, 0, IDLE_MILLIS), event.nanos());
         }
     }
 

@@ -167,8 +167,10 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
      * later.
      */
     private Watched watch(Key key, int extraMillis, EventContext event) {
-        if (watched.isEmpty()) { nextCheckNanos = event.nanosIn(CHECK_MILLIS); }
-Watched added = new Watched();
+        if (watched.isEmpty()) {
+            nextCheckNanos = event.nanosIn(CHECK_MILLIS);
+        }
+        Watched added = new Watched();
         added.dueNanos =
                 event.nanosIn(extraMillis + patienceMillis(event.cluster().sites()));
         if (watched.size() < MAX_WATCHED || watched.containsKey(key)) {
@@ -180,9 +182,11 @@ Watched added = new Watched();
     }
 
     /** When {@link #tick} has work next; {@code Long.MAX_VALUE} if no key is watched. */
-public long dueNanos() { return watched.isEmpty() ? Long.MAX_VALUE : nextCheckNanos; }
+    public long dueNanos() {
+        return watched.isEmpty() ? Long.MAX_VALUE : nextCheckNanos;
+    }
 
-/**
+    /**
      * Reports the locks that are overdue. Must come before the loop writes any state in the current event, because the
      * store does not show those writes yet, and the note of a new lock could be dropped.
      */

@@ -55,9 +55,11 @@ final class PendingAnswers {
         waits.eventBegins(event, queuedNanos, nowNanos);
     }
 
-    long tickDueNanos(long nowNanos) { return waits.tickDueNanos(nowNanos); }
+    long tickDueNanos(long nowNanos) {
+        return waits.tickDueNanos(nowNanos);
+    }
 
-/** Passes the outcome to the client of the request, if it has one. */
+    /** Passes the outcome to the client of the request, if it has one. */
     void answer(long request, Object outcome) {
         // The plane answers each kind of event with the outcome that its client expects.
         @SuppressWarnings("unchecked")
@@ -65,8 +67,10 @@ final class PendingAnswers {
         if (client instanceof TracedRequest<?> traced) {
             waits.answered(traced, outcome);
         }
-        if (clients.isEmpty()) { waits.allAnswered(); }
-if (client != null) {
+        if (clients.isEmpty()) {
+            waits.allAnswered();
+        }
+        if (client != null) {
             client.accept(outcome);
             notifyIfIdle();
         }

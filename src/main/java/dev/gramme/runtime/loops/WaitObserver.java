@@ -43,11 +43,11 @@ final class WaitObserver {
     private final Map<Long, Consumer<?>> clients;
     private long sampledNanos;
 
-/** Whether clients wait. */
-private boolean isWatching;
+    /** Whether clients wait. */
+    private boolean isWatching;
 
-/** The time of the last tick, or the time since which clients wait if that is later. */
-private long tickedNanos;
+    /** The time of the last tick, or the time since which clients wait if that is later. */
+    private long tickedNanos;
 
     /** The wait that the current event ends; null if it does not tell. */
     private @Nullable Wait endedWait;
@@ -75,21 +75,26 @@ private long tickedNanos;
     }
 
     /** When the loop's next tick is due. While clients wait, the samples may need it sooner than the plane does. */
-long tickDueNanos(long now) {
-long ofPlane = plane.dueNanos(now);
-return isWatching ? Math.min(ofPlane, tickedNanos + INTERVAL_NANOS) : ofPlane;
-}
+    long tickDueNanos(long now) {
+        long ofPlane = plane.dueNanos(now);
+        return isWatching ? Math.min(ofPlane, tickedNanos + INTERVAL_NANOS) : ofPlane;
+    }
 
-/** The last client has its answer. */
-void allAnswered() { isWatching = false; }
+    /** The last client has its answer. */
+    void allAnswered() {
+        isWatching = false;
+    }
 
-/** Must be called before the plane handles the event. */
+    /** Must be called before the plane handles the event. */
     void eventBegins(DataEvent event, long queuedNanos, long now) {
         if (clients.isEmpty()) {
             return;
         }
         long heldUpNanos = tickDueNanos(now) + LATE_TICK_NANOS;
-if (!isWatching || event instanceof DataEvent.Tick) { isWatching = true; tickedNanos = now; }
+        if (!isWatching || event instanceof DataEvent.Tick) {
+            isWatching = true;
+            tickedNanos = now;
+        }
         boolean wasIdle = now - nowNanos >= IDLE_NANOS;
         nowNanos = now;
         // The earlier of the two: an overdue tick shows that the loop was held up even before the event was queued.

@@ -1,18 +1,13 @@
 package dev.gramme.protocol.dataplane;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import dev.gramme.model.request.GetOutcome;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.protocol.dataplane.MiniCluster;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
@@ -21,13 +16,14 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.ControlCluster;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.dataplane.background.BackgroundController;
 import dev.gramme.protocol.dataplane.background.BackgroundPace;
-import dev.gramme.protocol.message.Shard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -35,6 +31,8 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node needs few ticks unless it is busy. */
 class IdleNodeTest {
@@ -65,59 +63,59 @@ class IdleNodeTest {
     }
 
     @ParameterizedTest
-@EnumSource(names = {"SIBLINGS", "STRONG"})
-void requests_that_are_answered_in_time_cause_no_ticks(ConflictPolicy policy) {
-MiniCluster cluster = restingCluster(policy);
-int whenIdle = cluster.sleep(10_000);
+    @EnumSource(names = {"SIBLINGS", "STRONG"})
+    void requests_that_are_answered_in_time_cause_no_ticks(ConflictPolicy policy) {
+        MiniCluster cluster = restingCluster(policy);
+        int whenIdle = cluster.sleep(10_000);
 
-int ticks = 0;
-for (int i = 0; i < 50; i++) {
-Key key = Key.of("b", "k" + i);
-NodeId at = cluster.ids.get(i % 4);
-cluster.send(at, cluster.command(key, CausalContext.EMPTY, "v"));
-ticks += cluster.sleep(100);
-long get = cluster.send(at, new GetCommand(key, RequestOptions.DEFAULT));
-assertInstanceOf(GetOutcome.Read.class, cluster.gets.get(get));
-ticks += cluster.sleep(100);
-}
+        int ticks = 0;
+        for (int i = 0; i < 50; i++) {
+            Key key = Key.of("b", "k" + i);
+            NodeId at = cluster.ids.get(i % 4);
+            cluster.send(at, cluster.command(key, CausalContext.EMPTY, "v"));
+            ticks += cluster.sleep(100);
+            long get = cluster.send(at, new GetCommand(key, RequestOptions.DEFAULT));
+            assertInstanceOf(GetOutcome.Read.class, cluster.gets.get(get));
+            ticks += cluster.sleep(100);
+        }
 
-assertEquals(whenIdle, ticks);
-}
+        assertEquals(whenIdle, ticks);
+    }
 
-@Test
-void a_sleeping_plane_wakes_for_the_deadline_of_a_request() {
-MiniCluster cluster = restingCluster(ConflictPolicy.SIBLINGS);
-cluster.lost = flight -> true;
-long get = cluster.send(SELF, new GetCommand(Key.of("b", "k"), MiniCluster.options(2, 2, true, 230)));
+    @Test
+    void a_sleeping_plane_wakes_for_the_deadline_of_a_request() {
+        MiniCluster cluster = restingCluster(ConflictPolicy.SIBLINGS);
+        cluster.lost = flight -> true;
+        long get = cluster.send(SELF, new GetCommand(Key.of("b", "k"), MiniCluster.options(2, 2, true, 230)));
 
-int ticks = cluster.sleep(225);
-assertNull(cluster.gets.get(get));
-ticks += cluster.sleep(5);
+        int ticks = cluster.sleep(225);
+        assertNull(cluster.gets.get(get));
+        ticks += cluster.sleep(5);
 
-assertNotNull(cluster.gets.get(get));
-assertTrue(ticks <= 8, ticks + " ticks");
-}
+        assertNotNull(cluster.gets.get(get));
+        assertTrue(ticks <= 8, ticks + " ticks");
+    }
 
-@Test
-void a_stream_of_requests_makes_a_tick_due_and_does_not_postpone_it() {
-tickDataPlane(2 * SECOND);
-data.handle(new DataEvent.Tick(), now(nowNanos));
+    @Test
+    void a_stream_of_requests_makes_a_tick_due_and_does_not_postpone_it() {
+        tickDataPlane(2 * SECOND);
+        data.handle(new DataEvent.Tick(), now(nowNanos));
 
-for (int i = 1; i <= 100; i++) {
-GetCommand get = new GetCommand(Key.of("b", "k"), RequestOptions.DEFAULT);
-data.handle(new DataEvent.Get(i, get), now(nowNanos + i * MILLI));
-}
+        for (int i = 1; i <= 100; i++) {
+            GetCommand get = new GetCommand(Key.of("b", "k"), RequestOptions.DEFAULT);
+            data.handle(new DataEvent.Get(i, get), now(nowNanos + i * MILLI));
+        }
 
-assertEquals(nowNanos + 35 * MILLI, data.dueNanos(nowNanos + 100 * MILLI));
-}
+        assertEquals(nowNanos + 35 * MILLI, data.dueNanos(nowNanos + 100 * MILLI));
+    }
 
-/** Returns a cluster whose first exchanges are over. */
-private static MiniCluster restingCluster(ConflictPolicy policy) {
-MiniCluster cluster = new MiniCluster(4, 3);
-cluster.bucket("b", policy);
-cluster.sleep(40_000);
-return cluster;
-}
+    /** Returns a cluster whose first exchanges are over. */
+    private static MiniCluster restingCluster(ConflictPolicy policy) {
+        MiniCluster cluster = new MiniCluster(4, 3);
+        cluster.bucket("b", policy);
+        cluster.sleep(40_000);
+        return cluster;
+    }
 
     @Test
     void an_exchange_keeps_a_data_plane_awake_until_it_is_over() {

@@ -397,24 +397,30 @@ public final class MiniCluster {
 
     /** Advances the clock, tick by tick. */
     public void pass(long millis) {
-pass(millis, plane -> true);
-}
+        pass(millis, plane -> true);
+    }
 
-/** Lets time pass as a node does, which ticks a plane only when that is due. Returns the number of ticks. */
-public int sleep(long millis) {
-return pass(millis, plane -> plane.dueNanos(nanos) <= nanos);
-}
+    /** Lets time pass as a node does, which ticks a plane only when that is due. Returns the number of ticks. */
+    public int sleep(long millis) {
+        return pass(millis, plane -> plane.dueNanos(nanos) <= nanos);
+    }
 
-private int pass(long millis, Predicate<DataPlane> isTicked) {
-int ticks = 0;
+    private int pass(long millis, Predicate<DataPlane> isTicked) {
+        int ticks = 0;
         for (long passed = 0; passed < millis; passed += DataPlane.TICK_MILLIS) {
             nanos += DataPlane.TICK_MILLIS * 1_000_000L;
             while (!slowWrites.isEmpty() && slowWrites.firstKey() <= nanos) {
                 queue.addAll(slowWrites.pollFirstEntry().getValue());
             }
-            for (NodeId id : ids) { if (isTicked.test(planes.get(id))) { ticks++; queue.add(new Delivery(id, new DataEvent.Tick())); } }
-run(); }
-return ticks;
+            for (NodeId id : ids) {
+                if (isTicked.test(planes.get(id))) {
+                    ticks++;
+                    queue.add(new Delivery(id, new DataEvent.Tick()));
+                }
+            }
+            run();
+        }
+        return ticks;
     }
 
     /** Advances the clock without ticks, as if all processes were paused. */
@@ -422,9 +428,11 @@ return ticks;
         nanos += millis * 1_000_000L;
     }
 
-    public long nanos() { return nanos; }
+    public long nanos() {
+        return nanos;
+    }
 
-public long wallMillis() {
+    public long wallMillis() {
         return 1_700_000_000_000L + nanos / 1_000_000;
     }
 

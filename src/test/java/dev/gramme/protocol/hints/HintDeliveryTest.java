@@ -11,13 +11,16 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.BackgroundController;
 import dev.gramme.protocol.dataplane.background.BackgroundPace;
 import dev.gramme.protocol.dataplane.background.BackgroundStatistics;
 import dev.gramme.protocol.dataplane.background.Gates;
+import dev.gramme.protocol.dataplane.background.LatencySignal;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +87,58 @@ class HintDeliveryTest {
         three.pass(20_000);
         assertEquals(0, three.hints());
         keysOf("k", 3, 12).forEach(key -> assertEquals(List.of(large), texts(three.held(absent, key))));
+    }
+
+    @Test
+    void small_hints_are_throttled_by_their_number() {
+        three.control = node -> new BackgroundController(BackgroundPace.ADAPTIVE);
+        leaveHintsAndHeal();
+
+        three.pass(1_000);
+
+        long delivered = three.count(MetricEvent.HINT_DELIVERED);
+        assertTrue(delivered >= 100 && delivered <= 200, delivered + " in the first second");
+    }
+
+    @Test
+    void a_busy_owner_rests_between_batches_however_high_the_budget_is() {
+        three.control = node -> new BackgroundAdmission() {
+            @Override
+            public void observe(LatencySignal what, long value, long nowNanos) {}
+
+            @Override
+            public BackgroundBudget of(BackgroundWork work) {
+                return new BackgroundBudget() {
+                    @Override
+                    public boolean isOpen(long nowNanos) {
+                        return true;
+                    }
+
+                    @Override
+                    public int sliceBytes(int mostBytes) {
+                        return Math.min(mostBytes, HintDelivery.MAX_BATCH_BYTES);
+                    }
+
+                    @Override
+                    public void used(long bytes, long nowNanos) {}
+                };
+            }
+        };
+        leaveHintsAndHeal();
+        three.diskMillis = 20;
+
+        three.pass(1_000);
+
+        assertEquals(11 * 32, three.count(MetricEvent.HINT_DELIVERED), "one batch at once, and one every 100 ms");
+    }
+
+    private void leaveHintsAndHeal() {
+        three.ids.forEach(three::start);
+        three.down(absent);
+        for (int i = 0; i < MANY; i++) {
+            three.send(coordinator, three.command(Key.of("b", "k" + i), CausalContext.EMPTY, "v"));
+        }
+        three.heal();
     }
 
     @Test

@@ -45,7 +45,6 @@ class WaitObserverTest {
     private RequestTrace trace;
     private TracedRequest<Object> request;
 
-    
     private long now() {
         return cluster.nanos();
     }
@@ -91,19 +90,19 @@ class WaitObserverTest {
     }
 
     @Test
-void the_loop_ticks_for_samples_only_while_a_client_waits() {
-cluster.pass(1_000);
-cluster.silentlyDown(owners.getLast());
-put(owners.getFirst());
-observer.eventBegins(new DataEvent.Persisted(new WriteId(1)), now(), now());
-assertThat(observer.tickDueNanos(now())).isEqualTo(now() + 10 * MILLI);
+    void the_loop_ticks_for_samples_only_while_a_client_waits() {
+        cluster.pass(1_000);
+        cluster.silentlyDown(owners.getLast());
+        put(owners.getFirst());
+        observer.eventBegins(new DataEvent.Persisted(new WriteId(1)), now(), now());
+        assertThat(observer.tickDueNanos(now())).isEqualTo(now() + 10 * MILLI);
 
-observer.allAnswered();
+        observer.allAnswered();
 
-assertThat(observer.tickDueNanos(now())).isGreaterThan(now() + 10 * MILLI);
-}
+        assertThat(observer.tickDueNanos(now())).isGreaterThan(now() + 10 * MILLI);
+    }
 
-@Test
+    @Test
     void a_silent_owner_is_blamed_and_not_the_fallback_that_answers_for_it() {
         cluster.silentlyDown(owners.getLast());
         put(owners.getFirst());

@@ -332,8 +332,10 @@ public final class Coordinator {
         inBundles(() -> operations.wakeDue(event));
     }
 
-/** When {@link #tick} has work next; {@link Operation#NEVER} without requests. */
-public long dueNanos() { return operations.dueNanos(); }
+    /** When {@link #tick} has work next; {@link Operation#NEVER} without requests. */
+    public long dueNanos() {
+        return operations.dueNanos();
+    }
 
     /** Tells what the unanswered requests wait for, the oldest first. */
     public void describeWaits(Wait.Observer observer) {

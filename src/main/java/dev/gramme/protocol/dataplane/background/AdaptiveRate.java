@@ -3,30 +3,26 @@ package dev.gramme.protocol.dataplane.background;
 /**
  * The bytes per second that a node allows its background work, such as repair, while there are clients. The
  * {@link BackgroundController} calls {@link #lower} when their requests are slow, and {@link #raise} when they are not
- * and work is waiting. Like TCP's congestion window (RFC 5681), it doubles until clients first notice the work, and is
- * halved whenever they do. After that it grows by a share that rises for as long as their latency stays as usual, so it
- * approaches a real limit with care, and recovers from a hiccup within seconds. Not thread-safe.
+ * and work is waiting. Not thread-safe.
+ *
+ * <p>Like TCP's congestion window (RFC 5681), the rate is halved when clients notice the work. But it has no phase of
+ * doubling, because clients would pay for the overshoot at each start. It grows by a share that rises for as long as
+ * their latency stays as usual. So short work ends near the lowest rate, and long work reaches the highest within
+ * seconds.
  */
 final class AdaptiveRate {
     static final double MIN_BYTES_PER_SECOND = 512 << 10;
     static final double MAX_BYTES_PER_SECOND = 256 << 20;
 
-    /** Slow answers below this rate hardly come from background work, so they do not end the doubling. */
-    private static final double HARMLESS_BYTES_PER_SECOND = 4 * MIN_BYTES_PER_SECOND;
-
     private static final double FIRST_RAISE = 0.01;
     private static final double RAISE_GROWTH = 1.4;
 
-    /** The raise in place of a doubling, once latency is above the usual. */
-    private static final double CAUTIOUS_START_RAISE = 0.25;
+    private static final double MAX_RAISE = 0.3;
 
     private double bytesPerSecond = MIN_BYTES_PER_SECOND;
 
-    /** The fraction by which the rate last grew: 0.01 is one percent, and 1 is a doubling. */
+    /** The fraction by which the rate last grew: 0.01 is one percent. */
     private double raise = FIRST_RAISE;
-
-    /** Whether the rate is still in its phase of doubling, like TCP's slow start. */
-    private boolean isStarting = true;
 
     double bytesPerSecond() {
         return bytesPerSecond;
@@ -42,24 +38,19 @@ final class AdaptiveRate {
     }
 
     private void shrinkTo(double share) {
-        isStarting &= bytesPerSecond < HARMLESS_BYTES_PER_SECOND;
+
         raise = FIRST_RAISE;
         bytesPerSecond = Math.max(MIN_BYTES_PER_SECOND, bytesPerSecond * share);
     }
 
     /** @param isLatencyUsual whether latency is about the same as without background work */
     void raise(boolean isLatencyUsual) {
-        if (isStarting) {
-            raise = isLatencyUsual ? 1 : CAUTIOUS_START_RAISE;
-        } else {
-            raise = isLatencyUsual ? Math.min(1, raise * RAISE_GROWTH) : FIRST_RAISE;
-        }
+        raise = isLatencyUsual ? Math.min(MAX_RAISE, raise * RAISE_GROWTH) : Math.max(FIRST_RAISE, raise / 4);
         bytesPerSecond = Math.min(MAX_BYTES_PER_SECOND, bytesPerSecond * (1 + raise));
     }
 
     /** The work or the clients have gone, so the last limit says little about the next one (RFC 5681, 4.1). */
     void startAgain() {
-        isStarting = true;
-        bytesPerSecond = Math.min(bytesPerSecond, HARMLESS_BYTES_PER_SECOND);
+        shrinkTo(0);
     }
 }

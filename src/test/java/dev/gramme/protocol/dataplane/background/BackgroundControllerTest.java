@@ -92,14 +92,24 @@ class BackgroundControllerTest {
     @Test
     void a_light_load_that_does_not_notice_the_work_hardly_delays_it() {
         machine.clients(100, 0).room(1L << 40).pass(60);
-        long bytes = machine.pass(5, transfer);
+        long bytes = machine.pass(15, transfer);
+
         assertTrue(bytes > 500 << 20, bytes + " bytes");
+    }
+
+    @Test
+    void work_stays_near_the_lowest_rate_for_its_first_two_seconds() {
+        machine.clients(100, 0).room(1L << 40).pass(60);
+
+        long bytes = machine.pass(2, transfer);
+
+        assertTrue(bytes < 3 * AdaptiveRate.MIN_BYTES_PER_SECOND, bytes + " bytes");
     }
 
     @Test
     void the_rate_recovers_from_a_hiccup_within_seconds() {
         machine.clients(100, 0).room(1L << 40).pass(60);
-        machine.pass(5, transfer);
+        machine.pass(15, transfer);
         machine.pass(2, transfer, now -> controller.observe(LatencySignal.GETS, 400 * MILLI, now));
         assertTrue(rate() < 4 << 20, "it is " + rate());
         machine.pass(10, transfer);
@@ -128,10 +138,10 @@ class BackgroundControllerTest {
     @Test
     void new_work_does_not_begin_at_the_rate_that_earlier_work_has_reached() {
         machine.clients(100, 0).room(1L << 40).pass(10);
-        machine.pass(5, transfer);
+        machine.pass(15, transfer);
         assertTrue(rate() > 100 << 20, "it is " + rate());
         machine.pass(5);
-        assertTrue(rate() <= 4 * AdaptiveRate.MIN_BYTES_PER_SECOND, "it is " + rate());
+        assertEquals(AdaptiveRate.MIN_BYTES_PER_SECOND, rate());
     }
 
     @Test
