@@ -5,7 +5,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable byte string, ordered as unsigned bytes. */
-public final class Bytes implements Comparable<Bytes> {
+public sealed class Bytes implements Comparable<Bytes> {
     public static final Bytes EMPTY = new Bytes(new byte[0]);
 
     private final byte[] array;
@@ -16,7 +16,7 @@ public final class Bytes implements Comparable<Bytes> {
 
     /** Takes ownership of {@code array}: the caller must not change it afterwards. */
     public static Bytes of(byte[] array) {
-        return array.length == 0 ? EMPTY : new Bytes(array);
+        return array.length == 0 ? EMPTY : array.length < Large.MIN_BYTES ? new Bytes(array) : new Large(array);
     }
 
     public static Bytes utf8(String text) {
@@ -44,6 +44,10 @@ public final class Bytes implements Comparable<Bytes> {
      */
     public String text() {
         return new String(array, StandardCharsets.UTF_8);
+    }
+
+    public int crc32c() {
+        return Hashes.crc32c(array, array.length);
     }
 
     public Bytes sha256() {
@@ -90,5 +94,27 @@ public final class Bytes implements Comparable<Bytes> {
     @Override
     public String toString() {
         return text();
+    }
+
+    /** Remembers its checksum, which each digest of a state needs. The field would make short strings larger. */
+    private static final class Large extends Bytes {
+        static final int MIN_BYTES = 4 << 10;
+
+        /** 0 until it is known. Threads may race, as for the hash code of a string. */
+        private int crc;
+
+        Large(byte[] array) {
+            super(array);
+        }
+
+        @Override
+        public int crc32c() {
+            int known = crc;
+            if (known == 0) {
+                known = super.crc32c();
+                crc = known;
+            }
+            return known;
+        }
     }
 }

@@ -48,7 +48,7 @@ public final class Hashes {
     /** The CRC32C of the first {@code length} bytes. */
     public static int crc32c(byte[] bytes, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
+        FoldedCrc.update(crc, bytes, length);
         return (int) crc.getValue();
     }
 
@@ -56,7 +56,7 @@ public final class Hashes {
     public static CRC32C ofWrite(boolean isDelete, Bytes value) {
         CRC32C crc = new CRC32C();
         crc.update(isDelete ? 1 : 0);
-        crc.update(value.array());
+        FoldedCrc.update(crc, value.array(), value.size());
         return crc;
     }
 

@@ -64,7 +64,7 @@ public final class Stub {
         }
         Bytes value = whole.value();
         StringBuilder type = new StringBuilder(TYPE);
-        append(type, value.size(), Hashes.crc32c(value.array(), value.size()), whole.valueDigest());
+        append(type, value.size(), value.crc32c(), whole.valueDigest());
         append(type, whole.contentType().hashCode());
         whole.metadata().forEach((name, text) -> append(type, name.hashCode(), text.hashCode()));
         Content stub = new Content(

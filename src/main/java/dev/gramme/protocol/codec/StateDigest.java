@@ -8,7 +8,6 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.DotRange;
-import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
@@ -131,7 +130,7 @@ public final class StateDigest {
         if (bytes.isEmpty()) {
             return mix(hash);
         }
-        return with(hash, bytes.size(), Hashes.crc32c(bytes.array(), bytes.size()));
+        return with(hash, bytes.size(), bytes.crc32c());
     }
 
     private static long with(long hash, int size, int crc) {

@@ -1,5 +1,6 @@
 package dev.gramme.storage.file;
 
+import dev.gramme.model.version.FoldedCrc;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.IntUnaryOperator;
@@ -91,7 +92,7 @@ public final class ByteArrayType extends BasicDataType<byte[]> {
         // Not slice(): the buffer may be at its limit while it is being written.
         ByteBuffer part = buffer.duplicate();
         part.limit(end).position(start);
-        crc.update(part);
+        FoldedCrc.update(crc, part);
         return (int) crc.getValue();
     }
 }

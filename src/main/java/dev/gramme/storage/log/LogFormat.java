@@ -1,5 +1,6 @@
 package dev.gramme.storage.log;
 
+import dev.gramme.model.version.FoldedCrc;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogSalt;
 import java.io.IOException;
@@ -193,7 +194,7 @@ public final class LogFormat {
 
     private static int crc(ByteBuffer in, int offset, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(in.slice(offset, length));
+        FoldedCrc.update(crc, in.slice(offset, length));
         return (int) crc.getValue();
     }
 }

@@ -3,7 +3,6 @@ package dev.gramme.storage.run;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.Hashes;
 import dev.gramme.storage.compression.Compression;
 import dev.gramme.storage.file.StateFile;
 import java.nio.ByteBuffer;
@@ -56,7 +55,7 @@ final class LargeValues {
     }
 
     static int checksum(Bytes value) {
-        return Hashes.crc32c(value.array(), value.size());
+        return value.crc32c();
     }
 
     /** Returns a writer for further values, whose ids must ascend. */
