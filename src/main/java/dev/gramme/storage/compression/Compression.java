@@ -17,6 +17,11 @@ public final class Compression {
     /** After inputs that did not compress, up to this many further ones are stored without an attempt. */
     private static final int MAX_SKIPPED = 8;
 
+    private static final int SAMPLES = 8;
+
+    /** LZF finds repetitions up to 8 KiB apart. */
+    private static final int SAMPLE_BYTES = 10 << 10;
+
     private final CompressLZF compressor = new CompressLZF();
     private byte[] buffer = {};
     private int failures;
@@ -32,7 +37,7 @@ public final class Compression {
     public byte[] pack(byte[] bytes, int length) {
         if (toSkip > 0) {
             toSkip--;
-        } else if (length >= MIN_BYTES) {
+        } else if (length >= MIN_BYTES && mayCompress(bytes, length)) {
             // LZF adds at most one byte to 32.
             int room = length + length / 16 + MIN_BYTES;
             buffer = buffer.length < room ? new byte[room] : buffer;
@@ -49,6 +54,20 @@ public final class Compression {
                 .putInt(0)
                 .put(bytes, 0, length)
                 .array();
+    }
+
+    /** Judges a long input by samples, because an attempt on an image or an archive costs more than storing it. */
+    private boolean mayCompress(byte[] bytes, int length) {
+        if (length < 3 * SAMPLES * SAMPLE_BYTES) {
+            return true;
+        }
+        byte[] packed = new byte[2 * SAMPLE_BYTES];
+        for (int i = 0; i < SAMPLES; i++) {
+            if (compressor.compress(bytes, length / SAMPLES * i, SAMPLE_BYTES, packed, 0) < SAMPLE_BYTES) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the original bytes, between the position and the limit of a buffer with an array. */
