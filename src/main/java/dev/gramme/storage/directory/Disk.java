@@ -56,6 +56,11 @@ public interface Disk {
         /** Writes all of {@code source} at {@code position}. If it fails, any part may have been written. */
         void write(ByteBuffer source, long position) throws IOException;
 
+        /** Writes zeros, as room for later writes. */
+        default void writeZeros(int bytes, long position) throws IOException {
+            write(ByteBuffer.allocate(bytes), position);
+        }
+
         /** Fsyncs the contents, and the size if it changed. */
         void force() throws IOException;
 
@@ -138,6 +143,17 @@ public interface Disk {
 
     /** A {@link LogFile} on a file channel. */
     record ChannelFile(FileChannel channel) implements LogFile {
+        private static final int PAGE_BYTES = 4 << 10;
+
+        /** A long write makes Linux cache the file in large folios, and each later fsync would walk a whole one. */
+        @Override
+        public void writeZeros(int bytes, long position) throws IOException {
+            ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
+            for (int done = 0; done < bytes; done += PAGE_BYTES) {
+                write(page.clear().limit(Math.min(PAGE_BYTES, bytes - done)), position + done);
+            }
+        }
+
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
             long at = position;

@@ -3,7 +3,6 @@ package dev.gramme.storage.log;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMark;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +75,7 @@ final class NextSegment {
         try {
             // Size 0 means a new file. A recycled one has its space already, and was fsynced when it became a spare.
             if (created.bytes() == 0) {
-                created.file().write(ByteBuffer.allocate(bytes), 0);
+                created.file().writeZeros(bytes, 0);
                 created.file().force();
             }
             Disk.fsyncRealDirectory(directory);

@@ -37,7 +37,6 @@ final class OpenSegment {
     private final UnavailableFiles unavailableFiles;
     private final SpareSegments spares;
     private final NextSegment nextSegment;
-    private final ByteBuffer zeros = ByteBuffer.allocateDirect(AHEAD_BYTES);
 
     /** Null until the segment's first frame is written. */
     private Disk.@Nullable LogFile file;
@@ -169,7 +168,7 @@ final class OpenSegment {
     private void growTo(Disk.LogFile target, long end, int frameBytes) throws IOException {
         long ahead = frameBytes >= LARGE_FRAME_BYTES ? 0 : Math.min(AHEAD_BYTES, maxSegmentBytes - end);
         if (ahead > 0) {
-            target.write(zeros.duplicate().limit((int) ahead), end);
+            target.writeZeros((int) ahead, end);
             writtenBytes += ahead;
         }
         allocated = end + Math.max(0, ahead);
