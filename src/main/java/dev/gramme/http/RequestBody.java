@@ -7,10 +7,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.ext.web.RoutingContext;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a request's body within limits of size and time.
@@ -25,6 +27,9 @@ public final class RequestBody {
     /** An event loop reads or writes so many bytes by itself. More would hold up the requests of others. */
     private static final int QUICK_BYTES = 256 << 10;
 
+    /** Chunks that are smaller on average are joined early, because their objects take memory too. */
+    private static final int MIN_HELD_CHUNK_BYTES = 2 << 10;
+
     private final Vertx vertx;
     private final HttpServerRequest request;
     private final BodyMemory.Share memory;
@@ -32,11 +37,13 @@ public final class RequestBody {
     private final int maxMillis;
     private final ProblemKind tooLarge;
     private final UniEmitter<? super Bytes> emitter;
-    /** The first chunk. A body that has no other is copied only once, at its end. */
-    private @Nullable Buffer first;
+    /** Chunks that are not copied yet. Most bodies are copied only once, at their end. */
+    private final List<Buffer> held = new ArrayList<>(1);
 
-    /** All chunks so far, in the first {@link #size} bytes; null until there is a second chunk. */
-    private byte @Nullable [] joined;
+    /** Begins with the {@link #joinedBytes} that precede the held chunks. */
+    private byte[] joined = Bytes.EMPTY.array();
+
+    private int joinedBytes;
 
     private int size;
     /** Negative until the body has kept the node waiting. */
@@ -133,6 +140,9 @@ public final class RequestBody {
 
     private void finish() {
         done = true;
+        // The request keeps this handler for as long as its answer is unsent.
+        held.clear();
+        joined = Bytes.EMPTY.array();
         if (timer >= 0) {
             vertx.cancelTimer(timer);
         }
@@ -146,43 +156,38 @@ public final class RequestBody {
             fail(tooLarge, "the body has more than " + maxBytes + " bytes, which is the limit");
         } else if (!memory.takeBody((long) size + chunk.length())) {
             fail(BodyMemory.exhausted());
-        } else if (size == 0) {
-            first = chunk;
-            size = chunk.length();
         } else {
-            append(chunk);
+            held.add(chunk);
+            size += chunk.length();
+            if (held.size() > 1 && !mayHoldChunks()) {
+                join(size <= joined.length ? joined.length : (int) Math.min(maxBytes, 2L * size));
+            }
         }
     }
 
-    private void append(Buffer chunk) {
-        int needed = size + chunk.length();
-        byte[] bytes = joined == null ? new byte[Math.max(needed, Math.min(maxBytes, 2 * needed))] : joined;
-        if (joined == null && first != null) {
-            first.getBytes(bytes, 0);
+    /** With HTTP/2 or a chunked body, a chunk may keep a buffer alive that has mostly other bytes. */
+    private boolean mayHoldChunks() {
+        return held.size() - 2 <= (size - joinedBytes) / MIN_HELD_CHUNK_BYTES
+                && request.version() != HttpVersion.HTTP_2
+                && !request.headers().contains(HttpHeaders.TRANSFER_ENCODING);
+    }
+
+    private void join(int capacity) {
+        joined = capacity == joined.length ? joined : Arrays.copyOf(joined, capacity);
+        for (Buffer chunk : held) {
+            chunk.getBytes(joined, joinedBytes);
+            joinedBytes += chunk.length();
         }
-        if (bytes.length < needed) {
-            bytes = Arrays.copyOf(bytes, (int) Math.min(maxBytes, Math.max(needed, 2L * bytes.length)));
-        }
-        chunk.getBytes(bytes, size);
-        joined = bytes;
-        size = needed;
+        held.clear();
     }
 
     private void complete() {
         if (!done) {
+            join(size);
+            Bytes body = Bytes.of(joined);
             finish();
-            Bytes body = Bytes.of(bytes());
-            // The request keeps this handler for as long as its answer is unsent.
-            joined = null;
             emitter.complete(body);
         }
-    }
-
-    private byte[] bytes() {
-        if (joined != null) {
-            return joined.length == size ? joined : Arrays.copyOf(joined, size);
-        }
-        return first == null ? new byte[0] : first.getBytes();
     }
 
     private void interrupted(Throwable cause) {

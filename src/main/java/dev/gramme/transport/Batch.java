@@ -10,13 +10,8 @@ import java.util.List;
  * @param messages those that this node understands
  * @param skipped the others
  * @param bytes the size of all messages as encoded
- * @param connection identifies the connection that carried it
  */
-record Batch(NodeId from, List<Message> messages, List<Skipped> skipped, long bytes, long connection) {
-    Batch(NodeId from, List<Message> messages, List<Skipped> skipped, long bytes) {
-        this(from, messages, skipped, bytes, 0);
-    }
-
+record Batch(NodeId from, List<Message> messages, List<Skipped> skipped, long bytes) {
     /**
      * A skipped message. The frame was authenticated with the cluster's key, so the message comes from a newer version
      * or from a bug, and the rest of the batch is good.
@@ -24,10 +19,6 @@ record Batch(NodeId from, List<Message> messages, List<Skipped> skipped, long by
      * @param unsupported whether this version does not know its format or type; otherwise it is damaged or not allowed
      */
     record Skipped(boolean unsupported, String why) {}
-
-    Batch over(long carrier) {
-        return new Batch(from, messages, skipped, bytes, carrier);
-    }
 
     int messageCount() {
         return messages.size() + skipped.size();

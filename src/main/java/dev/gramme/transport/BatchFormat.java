@@ -3,6 +3,7 @@ package dev.gramme.transport;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.Formats;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,10 +82,16 @@ final class BatchFormat {
 
     /** @param to the name of a node, or {@link #ANY_NODE} */
     byte[] write(String to, List<Bytes> messages, int largeBatchSeal) {
+        ByteBuffer batch = seal(to, messages.stream().map(Slices::of).toList(), largeBatchSeal);
+        return Base64.getEncoder().encode(batch).array();
+    }
+
+    /** Returns the batch before base64, at the beginning of an array that the next call overwrites. */
+    ByteBuffer seal(String to, List<Slices> messages, int largeBatchSeal) {
         ByteWriter out = scratch.clear();
         out.u8(MessageSeal.HMAC).text(self.name()).text(to).count(messages.size());
-        for (Bytes message : messages) {
-            out.bytes(message);
+        for (Slices message : messages) {
+            message.writeTo(out.count(message.size()));
         }
         if (out.size() >= MIN_GMAC_BYTES) {
             // The size is known only now, so the kind of tag is changed in place.
@@ -91,11 +99,10 @@ final class BatchFormat {
         }
         byte[] tag = messageSeal.of(out.array(), out.size());
         out.raw(tag, 0, tag.length);
-        byte[] text = BridgeFrames.base64(out.array(), out.size());
         if (out.size() > MAX_SCRATCH_BYTES) {
             scratch = new ByteWriter(4_096);
         }
-        return text;
+        return ByteBuffer.wrap(out.array(), 0, out.size());
     }
 
     /**
@@ -104,22 +111,30 @@ final class BatchFormat {
      * @throws MalformedException if this is not a batch for this node, sealed with the cluster key
      */
     Batch read(String text) {
-        byte[] bytes;
+        return read(bytesOf(text));
+    }
+
+    /** @throws MalformedException if the text is not base64 */
+    static ByteBuffer bytesOf(String text) {
         try {
-            bytes = Base64.getDecoder().decode(text);
+            return ByteBuffer.wrap(Base64.getDecoder().decode(text));
         } catch (IllegalArgumentException e) {
             throw new MalformedException("a body that is not base64: " + e.getMessage());
         }
-        return read(ByteBuffer.wrap(bytes));
     }
 
     /**
-     * Reads a decoded batch.
+     * Reads a decoded batch, and discards the parts of its fragments.
      *
      * @param body the beginning of an array
      * @throws MalformedException if this is not a batch for this node, sealed with the cluster key
      */
     Batch read(ByteBuffer body) {
+        return read(body, from -> (header, part) -> null);
+    }
+
+    /** @param fragments where those of a sender go */
+    Batch read(ByteBuffer body, Function<NodeId, MessageCodec.Fragments> fragments) {
         byte[] bytes = body.array();
         int length = body.limit() == 0 ? 0 : body.limit() - MessageSeal.sizeBytes(bytes[0]);
         if (length < 1) {
@@ -132,12 +147,13 @@ final class BatchFormat {
         if (!messageSeal.isValid(bytes, length) && otherSeals.stream().noneMatch(seal -> seal.isValid(bytes, length))) {
             throw new WrongKeyException(claimedSender(new ByteReader(bytes, 1, length - 1)));
         }
-        return decode(new ByteReader(bytes, 1, length - 1));
+        return decode(new ByteReader(bytes, 1, length - 1), fragments);
     }
 
-    private Batch decode(ByteReader in) {
+    private Batch decode(ByteReader in, Function<NodeId, MessageCodec.Fragments> fragmentsOf) {
         NodeId from = sender(in);
         boolean contact = isContact(in.text("receiver"));
+        MessageCodec.Fragments fragments = fragmentsOf.apply(from);
         int count = in.items("messages", 1);
         List<Message> messages = new ArrayList<>(count);
         List<Batch.Skipped> skipped = new ArrayList<>();
@@ -146,7 +162,7 @@ final class BatchFormat {
             ByteReader message = in.slice("message");
             size += message.remaining();
             try {
-                messages.add(decode(message, contact));
+                messages.add(contact ? decodeContact(message) : MessageCodec.decode(message, fragments));
             } catch (UnsupportedMessageException e) {
                 skipped.add(new Batch.Skipped(true, String.valueOf(e.getMessage())));
             } catch (RuntimeException e) {
@@ -159,9 +175,9 @@ final class BatchFormat {
         return new Batch(from, messages, skipped, size);
     }
 
-    private static Message decode(ByteReader encoded, boolean contact) {
+    private static Message decodeContact(ByteReader encoded) {
         Message message = MessageCodec.decode(encoded);
-        if (contact && !(message instanceof Message.Control)) {
+        if (!(message instanceof Message.Control)) {
             throw new MalformedException("a " + message.getClass().getSimpleName()
                     + " without a receiver, which is allowed only for messages between members");
         }

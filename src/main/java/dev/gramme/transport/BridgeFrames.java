@@ -1,7 +1,7 @@
 package dev.gramme.transport;
 
-import dev.gramme.model.encoding.WideBase64;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -9,7 +9,6 @@ import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -40,18 +39,6 @@ final class BridgeFrames {
 
     private BridgeFrames() {}
 
-    /** Only a native executable does. The JVM's own codec is faster, because it uses vector instructions. */
-    private static boolean usesWideBase64() {
-        return System.getProperty("org.graalvm.nativeimage.imagecode") != null;
-    }
-
-    /** Encodes the first {@code length} bytes as the body of a frame. */
-    static byte[] base64(byte[] bytes, int length) {
-        return usesWideBase64()
-                ? WideBase64.encode(bytes, length)
-                : Base64.getEncoder().encode(ByteBuffer.wrap(bytes, 0, length)).array();
-    }
-
     /** Returns the frame that the bridge gets in place of one whose body was decoded already. */
     static byte[] sendWithoutBody(String address) {
         return frame("{\"type\":\"send\",\"address\":\"" + address + "\",\"body\":\"\"}")
@@ -66,6 +53,20 @@ final class BridgeFrames {
         return frame("{\"type\":\"ping\"}");
     }
 
+    /**
+     * Returns a frame that sends a batch to the peer's consumer, in a buffer that a socket need not copy. The caller
+     * must write or release it.
+     *
+     * @param batch the beginning of an array
+     */
+    static ByteBuf send(ByteBuffer batch, ByteBufAllocator buffers) {
+        int bytes = sendBytes(batch);
+        ByteBuf frame =
+                buffers.directBuffer(bytes).writeInt(bytes - HEADER_BYTES).writeBytes(SEND_START);
+        FrameText.fastest().encode(batch.array(), batch.limit(), frame);
+        return frame.writeBytes(SEND_END);
+    }
+
     /** Returns a frame that sends {@code base64} to the peer's consumer. The array is not copied. */
     static Buffer send(byte[] base64) {
         int length = SEND_START.length + base64.length + SEND_END.length;
@@ -74,6 +75,11 @@ final class BridgeFrames {
                 .put(SEND_START)
                 .array();
         return Buffer.buffer(Unpooled.wrappedBuffer(start, base64, SEND_END));
+    }
+
+    /** The size of the frame that sends this batch, with its header. */
+    static int sendBytes(ByteBuffer batch) {
+        return HEADER_BYTES + SEND_START.length + FrameText.charsFor(batch.limit()) + SEND_END.length;
     }
 
     /** Whether the first {@code length} bytes are a whole frame as {@link #send} writes it. */
@@ -104,16 +110,14 @@ final class BridgeFrames {
     }
 
     /**
-     * Decodes the body of a frame for which {@link #isSend} is true. That may overwrite the frame.
+     * Decodes the body of a frame for which {@link #isSend} is true. That overwrites the frame.
      *
      * @throws IllegalArgumentException if the body is not base64
      */
     static ByteBuffer decodeSend(byte[] frame, int length) {
         int from = HEADER_BYTES + SEND_START.length;
         int to = length - SEND_END.length;
-        return usesWideBase64()
-                ? WideBase64.decodeInPlace(frame, from, to)
-                : Base64.getDecoder().decode(ByteBuffer.wrap(frame, from, to - from));
+        return FrameText.fastest().decodeInPlace(frame, from, to);
     }
 
     /** Returns a frame that sends {@code base64} back to a client. */

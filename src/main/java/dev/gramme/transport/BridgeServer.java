@@ -143,8 +143,7 @@ final class BridgeServer {
         socket.closeHandler(closed -> {
             connections.remove(socket);
             limits.closed();
-            // Its last batches may still be on the event bus.
-            loop.run(() -> loop.receiver().connectionEnded(connection.number()));
+            loop.receiver().connectionEnded(connection.number());
             if (connection.isPlain()) {
                 counts.plainConnections.decrement();
             }
@@ -211,8 +210,10 @@ final class BridgeServer {
         }
         try {
             ByteBuffer decoded = connection.body();
-            Batch batch = decoded == null ? format.read(text) : format.read(decoded);
-            frame.put("body", batch.over(connection.number()));
+            Batch batch = format.read(
+                    decoded == null ? BatchFormat.bytesOf(text) : decoded,
+                    from -> loop.receiver().fragmentsOf(from, connection.number()));
+            frame.put("body", batch);
             if (!connection.hasSender()) {
                 TransportBounds bounds = settings.bounds();
                 connection.allowSilence((long) SILENCE_FACTOR * bounds.silentMillis()

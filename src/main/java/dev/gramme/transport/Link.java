@@ -2,12 +2,14 @@ package dev.gramme.transport;
 
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.link.SendWindow;
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.NetSocketInternal;
 import io.vertx.core.parsetools.RecordParser;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -152,10 +154,14 @@ final class Link {
         return writtenBytes - answeredBytes < window.bytes();
     }
 
-    void write(Buffer frame) {
-        socket.write(frame);
+    /** Sends a {@linkplain BatchFormat#seal sealed batch}. */
+    void write(ByteBuffer batch) {
+        NetSocketInternal channel = (NetSocketInternal) socket;
+        ByteBuf frame = BridgeFrames.send(batch, channel.channelHandlerContext().alloc());
+        int frameBytes = frame.readableBytes();
+        channel.writeMessage(frame);
         schedule.frameWritten();
-        writtenBytes += frame.length();
+        writtenBytes += frameBytes;
         // A ping follows the first frame at once, so that the owner soon learns that the peer accepts frames.
         boolean first = writtenBeforePing == 0;
         if (first || writtenBytes - writtenBeforePing >= window.bytes() / PINGS_PER_WINDOW) {

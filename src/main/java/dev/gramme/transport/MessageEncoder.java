@@ -1,9 +1,8 @@
 package dev.gramme.transport;
 
-import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.model.version.Bytes;
+import dev.gramme.model.encoding.SliceWriter;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.Message;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -13,16 +12,15 @@ import org.jspecify.annotations.Nullable;
  * such encoding is remembered and reused. Any thread.
  */
 final class MessageEncoder {
-    private record Encoded(Message message, Bytes bytes) {}
+    private record Encoded(Message message, Slices bytes) {}
 
-    /** It holds the largest piece of a bulk copy while there are clients. A large array costs fresh pages of memory. */
     private static final int MAX_SCRATCH_BYTES = 512 << 10;
 
     private volatile @Nullable Encoded last;
     /** A buffer that is reused for the next message; null while a thread uses it. */
-    private final AtomicReference<@Nullable ByteWriter> scratch = new AtomicReference<>();
+    private final AtomicReference<@Nullable SliceWriter> scratch = new AtomicReference<>();
 
-    Bytes encode(Message message) {
+    Slices encode(Message message) {
         if (!(message instanceof Message.ReplicaPut)) {
             return encodeNew(message);
         }
@@ -34,18 +32,13 @@ final class MessageEncoder {
         return known.bytes;
     }
 
-    private Bytes encodeNew(Message message) {
-        if ((message instanceof BulkPiece || message instanceof Message.StatesPage)
-                && MessageCodec.sizeHint(message) > MAX_SCRATCH_BYTES) {
-            // These would outgrow the scratch array, in several steps.
-            return MessageCodec.encode(message);
-        }
-        ByteWriter taken = scratch.getAndSet(null);
-        ByteWriter out = taken == null ? new ByteWriter(4 << 10) : taken.clear();
+    private Slices encodeNew(Message message) {
+        SliceWriter taken = scratch.getAndSet(null);
+        SliceWriter out = taken == null ? new SliceWriter() : taken;
         MessageCodec.encode(message, out);
-        Bytes encoded = out.toBytes();
+        Slices encoded = out.toSlices();
         if (out.size() <= MAX_SCRATCH_BYTES) {
-            scratch.set(out);
+            scratch.set(out.clear());
         }
         return encoded;
     }

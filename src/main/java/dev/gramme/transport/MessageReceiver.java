@@ -2,12 +2,11 @@ package dev.gramme.transport;
 
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.codec.UnsupportedMessageException;
+import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.link.Reassembly;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import org.jboss.logging.Logger;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Passes the messages from other nodes to this node's receiver one by one, and counts them. They arrive in batches,
@@ -39,9 +38,9 @@ final class MessageReceiver {
         counts.receivedBytes.add(batch.bytes());
         batch.skipped().forEach(skipped -> skipped(batch, skipped));
         for (Message message : batch.messages()) {
-            Message whole = message instanceof Message.Fragment fragment ? join(batch, fragment) : message;
-            if (whole != null) {
-                deliver(batch.from(), whole);
+            // The header of a fragment that has completed no message is only counted.
+            if (!(message instanceof Message.Fragment)) {
+                deliver(batch.from(), message);
             }
         }
     }
@@ -52,15 +51,12 @@ final class MessageReceiver {
         }
     }
 
-    private @Nullable Message join(Batch batch, Message.Fragment fragment) {
-        try {
+    MessageCodec.Fragments fragmentsOf(NodeId from, long connection) {
+        return (header, part) -> {
             synchronized (reassembly) {
-                return reassembly.add(batch.from(), batch.connection(), fragment);
+                return reassembly.add(from, connection, header, part);
             }
-        } catch (MalformedException e) {
-            skipped(batch, new Batch.Skipped(e instanceof UnsupportedMessageException, String.valueOf(e.getMessage())));
-            return null;
-        }
+        };
     }
 
     /**

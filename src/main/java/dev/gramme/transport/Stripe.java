@@ -1,15 +1,15 @@
 package dev.gramme.transport;
 
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;
 import io.vertx.core.Handler;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -131,7 +131,7 @@ final class Stripe implements Link.Owner, Dialer.Target {
             returnToSender(message);
             return;
         }
-        Bytes encoded = loop.encoder().encode(understood);
+        Slices encoded = loop.encoder().encode(understood);
         if (encoded.size() > largestMessageBytes) {
             rateLimitedLog.warn("a " + message.getClass().getSimpleName() + " for " + id + " takes " + encoded.size()
                     + " bytes and was not sent: a frame can hold " + largestMessageBytes);
@@ -151,7 +151,7 @@ final class Stripe implements Link.Owner, Dialer.Target {
         }
     }
 
-    private boolean offer(Message message, Bytes encoded, long deadlineNanos) {
+    private boolean offer(Message message, Slices encoded, long deadlineNanos) {
         synchronized (queue) {
             boolean isTaken = queue.offer(message, encoded, deadlineNanos);
             queuedBytes = queue.bytes();
@@ -374,12 +374,11 @@ final class Stripe implements Link.Owner, Dialer.Target {
         }
     }
 
-    private void write(Link link, List<Bytes> batch) {
+    private void write(Link link, List<Slices> batch) {
         if (!batch.isEmpty()) {
-            Buffer frame =
-                    BridgeFrames.send(loop.format().write(id.name(), batch, BatchFormat.largeBatchSeal(peerFormat)));
-            peer.frameSent(frame.length());
-            link.write(frame);
+            ByteBuffer sealed = loop.format().seal(id.name(), batch, BatchFormat.largeBatchSeal(peerFormat));
+            peer.frameSent(BridgeFrames.sendBytes(sealed));
+            link.write(sealed);
             loop.counts().sentFrames.increment();
             loop.counts().sentMessages.add(batch.size());
             batch.forEach(message -> loop.counts().sentBytes.add(message.size()));

@@ -44,8 +44,8 @@ public record TransportBounds(
     public static final int LARGEST_FRAME_BYTES = 16 << 20;
 
     /**
-     * In base64, this stays below 128 KiB. The native executable maps fresh memory for each larger array, and the page
-     * faults cost more than the encoding.
+     * This keeps the fragments of large messages in the CPU's caches, and below the 128 KiB at which the native
+     * executable allocates an array more slowly.
      */
     private static final int BATCH_BYTES = 92 << 10;
 

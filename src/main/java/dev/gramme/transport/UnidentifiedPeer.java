@@ -1,6 +1,6 @@
 package dev.gramme.transport;
 
-import dev.gramme.model.version.Bytes;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.link.SendQueue;
@@ -47,7 +47,7 @@ final class UnidentifiedPeer implements Link.Owner {
 
     void send(Message.Control message) {
         usedNanos = System.nanoTime();
-        Bytes encoded = MessageCodec.encode(message);
+        Slices encoded = MessageCodec.slices(message);
         if (encoded.size() > BatchFormat.largestMessageBytes(bounds.maxFrameBytes())
                 || !queue.offer(message, encoded, Effects.NO_DEADLINE)) {
             return;
@@ -147,9 +147,9 @@ final class UnidentifiedPeer implements Link.Owner {
 
     private void flush() {
         while (link != null && link.isWritable() && !queue.isEmpty()) {
-            List<Bytes> batch = queue.take(batchBytes, MessageCodec.RELEASED_FORMAT, System.nanoTime())
+            List<Slices> batch = queue.take(batchBytes, MessageCodec.RELEASED_FORMAT, System.nanoTime())
                     .encoded();
-            link.write(BridgeFrames.send(loop.format().write(BatchFormat.ANY_NODE, batch, MessageSeal.HMAC)));
+            link.write(loop.format().seal(BatchFormat.ANY_NODE, batch, MessageSeal.HMAC));
         }
     }
 

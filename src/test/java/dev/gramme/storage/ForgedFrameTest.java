@@ -40,7 +40,8 @@ class ForgedFrameTest {
 
     private static byte[] mutation() {
         ByteWriter encoded = new ByteWriter(512);
-        MutationCodec.write(encoded, LogRecord.of(List.of(set(VICTIM, state(999, "forged")))));
+        MutationCodec.encode(LogRecord.of(List.of(set(VICTIM, state(999, "forged")))))
+                .writeTo(encoded);
         return encoded.toBytes().array();
     }
 

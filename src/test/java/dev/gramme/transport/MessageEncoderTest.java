@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -23,17 +23,17 @@ class MessageEncoderTest {
     @Test
     void a_put_for_several_peers_is_encoded_once() {
         Message put = put(1);
-        Bytes first = encoder.encode(put);
-        assertEquals(MessageCodec.encode(put), first);
+        Slices first = encoder.encode(put);
+        assertEquals(MessageCodec.encode(put), first.toBytes());
         assertSame(first, encoder.encode(put));
-        assertNotEquals(first, encoder.encode(put(2)));
-        assertEquals(first, encoder.encode(put));
+        assertNotEquals(first.toBytes(), encoder.encode(put(2)).toBytes());
+        assertEquals(first.toBytes(), encoder.encode(put).toBytes());
     }
 
     @Test
     void a_forgotten_put_is_encoded_again() {
         Message put = put(1);
-        Bytes first = encoder.encode(put);
+        Slices first = encoder.encode(put);
         encoder.forget();
         assertNotSame(first, encoder.encode(put));
     }

@@ -2,6 +2,7 @@ package dev.gramme.model.encoding;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -164,6 +165,13 @@ public final class ByteReader {
         int length = length(what);
         position += length;
         return new ByteReader(array, position - length, length);
+    }
+
+    /** Moves all remaining bytes to {@code out}, and returns that. */
+    public ByteBuffer drainTo(ByteBuffer out) {
+        out.put(array, position, remaining());
+        position = end;
+        return out;
     }
 
     /** Reads a length and text in UTF-8, which must be well-formed. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * A growing byte array. Numbers are big-endian; those of variable length are unsigned LEB128: seven bits per byte, the
  * lowest first. Not thread-safe; reusable after {@link #clear}.
  */
-public final class ByteWriter {
+public sealed class ByteWriter permits SliceWriter {
     static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -81,7 +81,7 @@ public final class ByteWriter {
 
     /** Writes the length and the bytes. */
     public ByteWriter bytes(Bytes bytes) {
-        return count(bytes.size()).raw(bytes.array(), 0, bytes.size());
+        return count(bytes.size()).shared(bytes.array(), 0, bytes.size());
     }
 
     /** Writes the length in bytes and the text in UTF-8. */
@@ -111,6 +111,11 @@ public final class ByteWriter {
         System.arraycopy(source, offset, array, size, length);
         size += length;
         return this;
+    }
+
+    /** Like {@link #raw}, for bytes that never change, so that a {@link SliceWriter} need not copy them. */
+    public ByteWriter shared(byte[] source, int offset, int length) {
+        return raw(source, offset, length);
     }
 
     /** Returns the number of bytes written. */

@@ -42,18 +42,24 @@ public final class WideBase64 {
     /** Encodes the first {@code length} bytes. */
     public static byte[] encode(byte[] bytes, int length) {
         byte[] text = new byte[4 * Math.ceilDiv(length, 3)];
-        int from = 0;
+        encode(bytes, 0, length, text);
+        return text;
+    }
+
+    /** Encodes a range of the bytes into the beginning of {@code text}, and returns the number of characters. */
+    public static int encode(byte[] bytes, int start, int end, byte[] text) {
+        int from = start;
         int to = 0;
-        for (; from + Long.BYTES <= length; from += 6, to += 8) {
+        for (; from + Long.BYTES <= end; from += 6, to += 8) {
             long bits = (long) ByteWriter.LONGS.get(bytes, from);
             ByteWriter.LONGS.set(
                     text,
                     to,
                     pair(bits >>> 52) << 48 | pair(bits >>> 40) << 32 | pair(bits >>> 28) << 16 | pair(bits >>> 16));
         }
-        byte[] rest = Base64.getEncoder().encode(Arrays.copyOfRange(bytes, from, length));
+        byte[] rest = Base64.getEncoder().encode(Arrays.copyOfRange(bytes, from, end));
         System.arraycopy(rest, 0, text, to, rest.length);
-        return text;
+        return to + rest.length;
     }
 
     private static long pair(long bits) {

@@ -4,8 +4,11 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.encoding.SliceWriter;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.Message;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the messages between nodes to bytes and back. This is the entry point for other packages;
@@ -23,12 +26,39 @@ public final class MessageCodec {
     /** The newest format of the first release. Every member understands it. */
     public static final int RELEASED_FORMAT = 5;
 
+    /** Takes the parts of a large message straight from the frames that carry them. */
+    public interface Fragments {
+        /**
+         * Returns the message that this fragment completes; null if it completes none.
+         *
+         * @param header the fragment without its part
+         * @param part valid only during the call
+         */
+        @Nullable
+        Message add(Message.Fragment header, ByteReader part);
+    }
+
     private MessageCodec() {}
 
     public static Bytes encode(Message message) {
         ByteWriter out = new ByteWriter(sizeHint(message));
         encode(message, out);
         return out.toBytes();
+    }
+
+    /** Encodes the message without copying its large values. */
+    public static Slices slices(Message message) {
+        SliceWriter out = new SliceWriter();
+        encode(message, out);
+        return out.toSlices();
+    }
+
+    /** Encodes a {@link Message.Fragment} with a range of an encoded message, without copying that. */
+    public static Slices fragment(long number, Lane lane, Slices whole, int from, int to) {
+        Bytes empty = encode(new Message.Fragment(number, lane.ordinal(), whole.size(), from, Bytes.EMPTY));
+        // Its last byte is the length of the empty part.
+        ByteWriter header = new ByteWriter(2 * empty.size()).raw(empty.array(), 0, empty.size() - 1);
+        return whole.rangeBehind(header.count(to - from).toBytes(), from, to);
     }
 
     /** Appends {@code message} to {@code out}, without a copy. */
@@ -71,6 +101,11 @@ public final class MessageCodec {
 
     /** Does the same as {@link #decode(Bytes)} with everything that {@code in} has left. */
     public static Message decode(ByteReader in) {
+        return decode(in, null);
+    }
+
+    /** @param fragments if given, a fragment goes there, and yields the message that it completes or else its header */
+    public static Message decode(ByteReader in, @Nullable Fragments fragments) {
         int format = in.u8("the format's version");
         int number = in.u8("the message's type");
         if (format > FORMAT) {
@@ -83,6 +118,9 @@ public final class MessageCodec {
         MessageType<?> type = MessageTypes.numbered(number);
         if (type == null) {
             throw new UnsupportedMessageException("a message of unknown type " + number + " in format " + format);
+        }
+        if (fragments != null && type.messageClass() == Message.Fragment.class && format == Formats.FRAGMENTS) {
+            return LinkCodec.joinFragment(in, fragments);
         }
         Message message = type.reader().read(in, format);
         in.end("a message of type " + number);

@@ -1,12 +1,11 @@
 package dev.gramme.protocol.link;
 
-import dev.gramme.model.version.Bytes;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.protocol.codec.Lane;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
-import java.util.Arrays;
 
 /**
  * A message that waits in a {@link SendQueue} for the connection to one node, and how much of it has left. A large
@@ -15,7 +14,7 @@ import java.util.Arrays;
  */
 final class QueuedMessage {
     final Message message;
-    final Bytes encoded;
+    final Slices encoded;
     final long deadlineNanos;
     final Lane lane;
 
@@ -27,7 +26,7 @@ final class QueuedMessage {
     /** How often the queue's periodic check has found it waiting. Every second check reports progress. */
     int inspections;
 
-    QueuedMessage(Message message, Bytes encoded, long deadlineNanos, Lane lane) {
+    QueuedMessage(Message message, Slices encoded, long deadlineNanos, Lane lane) {
         this.message = message;
         this.encoded = encoded;
         this.deadlineNanos = deadlineNanos;
@@ -43,11 +42,10 @@ final class QueuedMessage {
         return sentBytes == 0 && nowNanos >= deadlineNanos;
     }
 
-    Bytes nextFragment(int maxBytes) {
+    Slices nextFragment(int maxBytes) {
         int offset = sentBytes;
         sentBytes += Math.min(maxBytes, bytesLeft());
-        Bytes part = Bytes.of(Arrays.copyOfRange(encoded.array(), offset, sentBytes));
-        return MessageCodec.encode(new Message.Fragment(number, lane.ordinal(), encoded.size(), offset, part));
+        return MessageCodec.fragment(number, lane, encoded, offset, sentBytes);
     }
 
     /** Returns the id of the request, or of the request that this message answers; 0 if there is none. */

@@ -1,14 +1,14 @@
 package dev.gramme.protocol.link;
 
 import dev.gramme.model.encoding.ByteReader;
-import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.Lane;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -23,31 +23,49 @@ public final class Reassembly {
     /** Beyond this, the messages whose last fragment came longest ago are dropped. */
     static final long MAX_BYTES = 32 << 20;
 
-    /** A large array costs fresh pages of memory, so messages up to this size are joined in the same one. */
-    private static final int MAX_SCRATCH_BYTES = 512 << 10;
+    /** Messages up to this size, which covers the pieces of bulk copies, are joined in reused buffers. */
+    private static final int MAX_BUFFER_BYTES = 9 << 18;
+
+    private static final int BUFFERS = 3;
 
     private record Source(NodeId node, long connection, int lane) {}
 
     private static final class Partial {
         final long number;
-        final List<Bytes> parts = new ArrayList<>();
+        final int totalBytes;
+
+        /** Null if none was free or large enough. The bytes then wait in {@link #parts}. */
+        final @Nullable ByteBuffer buffer;
+
+        final List<ByteBuffer> parts = new ArrayList<>();
         int bytes;
 
-        Partial(long number) {
-            this.number = number;
+        Partial(Message.Fragment first, @Nullable ByteBuffer buffer) {
+            this.number = first.number();
+            this.totalBytes = first.totalBytes();
+            this.buffer = buffer;
+        }
+
+        void add(ByteReader part) {
+            bytes += part.remaining();
+            if (buffer == null) {
+                parts.add(part.drainTo(ByteBuffer.allocate(part.remaining())).flip());
+            } else {
+                part.drainTo(buffer);
+            }
         }
     }
 
     private final SequencedMap<Source, Partial> partials = new LinkedHashMap<>();
     private long bytes;
-    private final ByteWriter scratch = new ByteWriter(0);
+    private final List<ByteBuffer> freeBuffers = new ArrayList<>(Collections.nCopies(BUFFERS, ByteBuffer.allocate(0)));
 
     /**
-     * Returns the message that this fragment completes; null if it completes none.
+     * See {@link MessageCodec.Fragments#add}.
      *
      * @throws dev.gramme.model.encoding.MalformedException if the joined bytes are no message
      */
-    public @Nullable Message add(NodeId from, long connection, Message.Fragment fragment) {
+    public @Nullable Message add(NodeId from, long connection, Message.Fragment fragment, ByteReader part) {
         if (fragment.lane() >= Lane.values().length) {
             throw new MalformedException("a fragment in the unknown lane " + fragment.lane());
         }
@@ -56,17 +74,20 @@ public final class Reassembly {
         // The first fragment of another message ends the unfinished one in this lane.
         if (fragment.offset() == 0 && (partial == null || partial.number != fragment.number())) {
             drop(source);
-            partial = new Partial(fragment.number());
+            partial = new Partial(fragment, takeBuffer(fragment.totalBytes()));
         }
         // Ignore a fragment that does not continue the message: a duplicate, or one after a gap.
         if (partial == null || partial.number != fragment.number() || partial.bytes != fragment.offset()) {
             return null;
         }
-        partial.parts.add(fragment.part());
-        partial.bytes += fragment.part().size();
-        bytes += fragment.part().size();
         partials.putLast(source, partial);
-        if (partial.bytes >= fragment.totalBytes()) {
+        if (part.remaining() > partial.totalBytes - partial.bytes) {
+            drop(source);
+            throw new MalformedException("a fragment beyond the end of its message");
+        }
+        bytes += part.remaining();
+        partial.add(part);
+        if (partial.bytes == partial.totalBytes) {
             drop(source);
             return joined(partial);
         }
@@ -84,11 +105,21 @@ public final class Reassembly {
                 .forEach(this::drop);
     }
 
-    private Message joined(Partial partial) {
-        ByteWriter whole = partial.bytes <= MAX_SCRATCH_BYTES ? scratch.clear() : new ByteWriter(partial.bytes);
-        partial.parts.forEach(part -> whole.raw(part.array(), 0, part.size()));
+    private @Nullable ByteBuffer takeBuffer(int size) {
+        if (size > MAX_BUFFER_BYTES || freeBuffers.isEmpty()) {
+            return null;
+        }
+        ByteBuffer free = freeBuffers.removeLast();
+        return size <= free.capacity()
+                ? free.clear()
+                : ByteBuffer.allocate(Math.min(MAX_BUFFER_BYTES, size + size / 8));
+    }
+
+    private static Message joined(Partial partial) {
+        ByteBuffer whole = partial.buffer == null ? ByteBuffer.allocate(partial.bytes) : partial.buffer;
+        partial.parts.forEach(whole::put);
         partial.parts.clear();
-        Message message = MessageCodec.decode(new ByteReader(whole.array(), 0, whole.size()));
+        Message message = MessageCodec.decode(new ByteReader(whole.array(), 0, partial.bytes));
         if (message instanceof Message.Fragment) {
             throw new MalformedException("a fragment within a fragment");
         }
@@ -98,6 +129,9 @@ public final class Reassembly {
     private void drop(Source source) {
         Partial dropped = partials.remove(source);
         bytes -= dropped == null ? 0 : dropped.bytes;
+        if (dropped != null && dropped.buffer != null) {
+            freeBuffers.add(dropped.buffer);
+        }
     }
 
     /** The size of the unfinished messages. */

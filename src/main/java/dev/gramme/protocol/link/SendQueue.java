@@ -1,7 +1,7 @@
 package dev.gramme.protocol.link;
 
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.Lane;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -46,7 +46,7 @@ public final class SendQueue {
      * @param expired messages to return to their senders as undeliverable
      * @param progress reports about this node's own requests, to be handled as if the other node had sent them
      */
-    public record Turn(List<Bytes> encoded, List<Message> expired, List<Message.KeyReply> progress) {}
+    public record Turn(List<Slices> encoded, List<Message> expired, List<Message.KeyReply> progress) {}
 
     private static final class Waiting {
         final ArrayDeque<QueuedMessage> messages = new ArrayDeque<>();
@@ -85,10 +85,10 @@ public final class SendQueue {
      * Queues a message, and returns false if there is no room. An empty lane accepts one message of any length. A retry
      * of a bulk message that is still queued counts as accepted, and is not queued again.
      */
-    public boolean offer(Message message, Bytes encoded, long deadlineNanos) {
+    public boolean offer(Message message, Slices encoded, long deadlineNanos) {
         QueuedMessage next = new QueuedMessage(message, encoded, deadlineNanos, laneOf(message, encoded.size()));
         QueuedMessage predecessor = next.lane.isBulk() ? bulkByRequest.get(next.requestId()) : null;
-        if (predecessor != null && predecessor.encoded.equals(encoded)) {
+        if (predecessor != null && predecessor.encoded.matches(encoded)) {
             return true;
         }
         Waiting lane = in(next.lane);
@@ -196,7 +196,7 @@ public final class SendQueue {
                 if (!(waiting.message instanceof Message.KeyReply)) {
                     turn.progress.add(report);
                 } else if (isPeerNew) {
-                    offer(report, MessageCodec.encode(report), Effects.NO_DEADLINE);
+                    offer(report, MessageCodec.slices(report), Effects.NO_DEADLINE);
                 }
             }
         }
@@ -238,7 +238,7 @@ public final class SendQueue {
             return true;
         }
 
-        private void add(Bytes encoded, Lane lane) {
+        private void add(Slices encoded, Lane lane) {
             turn.encoded.add(encoded);
             takenBytes += encoded.size() + OVERHEAD_BYTES;
             in(lane).skips = 0;

@@ -2,11 +2,13 @@ package dev.gramme.storage.file;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.SliceWriter;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import java.util.Arrays;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +29,7 @@ public record MemtableEntry(byte[] bytes) {
     /** @param state null for a removal */
     public static MemtableEntry of(@Nullable VersionSet state) {
         int size = HEADER_BYTES + (state == null ? 0 : StateCodec.sizeHint(state));
-        ByteWriter out = size <= SCRATCH_BYTES ? SCRATCH.get().clear() : new ByteWriter(size);
+        ByteWriter out = size <= SCRATCH_BYTES ? SCRATCH.get().clear() : new SliceWriter();
         if (state == null) {
             out.int64(0).u8(Visibility.HIDDEN.ordinal());
         } else {
@@ -68,8 +70,15 @@ public record MemtableEntry(byte[] bytes) {
                 : StateCodec.read(new ByteReader(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES));
     }
 
+    /** Reads an entry without keeping its bytes, and passes on its state and its digest. */
+    public static <T> T decode(ByteReader in, BiFunction<VersionSet, Long, T> result) {
+        long digest = in.int64("a digest");
+        in.u8("a visibility");
+        return result.apply(digest == 0 ? VersionSet.EMPTY : StateCodec.read(in), digest);
+    }
+
     public void writeState(ByteWriter out) {
-        out.raw(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
+        out.shared(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
     }
 
     byte[] encodedState() {

@@ -1,6 +1,6 @@
 package dev.gramme.storage.log;
 
-import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Durability;
@@ -42,7 +42,7 @@ public final class CommitLog implements AutoCloseable {
      * @param bases the keys whose new states may become the base of a delta
      */
     private record Entry(
-            ByteWriter encoded,
+            Slices encoded,
             int mutations,
             int bytes,
             boolean mustBeForced,
@@ -124,8 +124,7 @@ public final class CommitLog implements AutoCloseable {
     private boolean append(LogRecord record, List<Key> bases, PersistCallback done) {
         List<Mutation> mutations = record.mutations();
         int bytes = MutationCodec.sizeHint(mutations);
-        ByteWriter encoded = new ByteWriter(bytes);
-        MutationCodec.write(encoded, record);
+        Slices encoded = MutationCodec.encode(record);
         boolean freesSpace =
                 record.states().isEmpty() && mutations.stream().allMatch(Mutation.DropPartition.class::isInstance);
         synchronized (lock) {
@@ -367,7 +366,7 @@ public final class CommitLog implements AutoCloseable {
     private PersistCallback.Outcome commit(List<Entry> group, boolean intoReserve) {
         frame.begin();
         for (Entry entry : group) {
-            frame.add(entry.encoded().array(), entry.encoded().size());
+            frame.add(entry.encoded());
         }
         boolean force = sync || group.stream().anyMatch(Entry::mustBeForced);
         PersistCallback.Outcome outcome = writer.commit(frame, force, intoReserve);

@@ -1,5 +1,6 @@
 package dev.gramme.storage.log;
 
+import dev.gramme.model.encoding.Slices;
 import java.nio.ByteBuffer;
 
 /**
@@ -16,13 +17,14 @@ final class FrameBuffer {
     }
 
     /** Adds encoded mutations to the frame. */
-    void add(byte[] bytes, int length) {
+    void add(Slices mutations) {
+        int length = mutations.size();
         if (buffer.remaining() < length) {
             ByteBuffer larger = ByteBuffer.allocateDirect(Math.max(buffer.capacity() * 2, buffer.position() + length));
             larger.put(buffer.flip());
             buffer = larger;
         }
-        buffer.put(bytes, 0, length);
+        mutations.writeTo(buffer);
     }
 
     /** The frame's size, with its header. */

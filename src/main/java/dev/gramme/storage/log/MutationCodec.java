@@ -2,6 +2,8 @@ package dev.gramme.storage.log;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.SliceWriter;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
@@ -46,12 +48,14 @@ public final class MutationCodec {
 
     private MutationCodec() {}
 
-    /** Appends the mutations of one log record to {@code out}. */
-    public static void write(ByteWriter out, LogRecord record) {
+    /** Encodes the mutations of one log record, without copying large states. */
+    public static Slices encode(LogRecord record) {
+        SliceWriter out = new SliceWriter();
         Iterator<MemtableEntry> states = record.states().iterator();
         for (Mutation mutation : record.mutations()) {
             write(out, mutation, states);
         }
+        return out.toSlices();
     }
 
     /** Estimates how many bytes {@code mutations} take. */

@@ -121,27 +121,31 @@ public final class Cells {
     }
 
     void write(int chain, int at, byte[] bytes) {
-        copy(chain, at, bytes, true);
+        copy(chain, at, bytes, bytes.length, true);
     }
 
     byte[] read(int chain, int at, int length) {
         byte[] bytes = new byte[length];
-        copy(chain, at, bytes, false);
+        read(chain, at, bytes, length);
         return bytes;
     }
 
-    private void copy(int chain, int at, byte[] bytes, boolean intoChain) {
+    void read(int chain, int at, byte[] into, int length) {
+        copy(chain, at, into, length, false);
+    }
+
+    private void copy(int chain, int at, byte[] bytes, int length, boolean intoChain) {
         int skip = at;
-        for (int done = 0, cell = chain; done < bytes.length; cell = next(cell)) {
+        for (int done = 0, cell = chain; done < length; cell = next(cell)) {
             int from = content(cell) + skip;
             int room = CONTENT_BYTES - skip;
             // Adjacent cells are copied together.
-            for (; room < bytes.length - done && next(cell) == cell + 1; cell++) {
+            for (; room < length - done && next(cell) == cell + 1; cell++) {
                 room += CONTENT_BYTES;
             }
             // The room is negative while the offset lies in a later cell.
             skip = Math.max(0, -room);
-            int part = Math.min(bytes.length - done, room);
+            int part = Math.min(length - done, room);
             if (part <= 0) {
                 continue;
             }

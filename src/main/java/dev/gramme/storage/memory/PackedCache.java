@@ -2,6 +2,8 @@ package dev.gramme.storage.memory;
 
 import static dev.gramme.storage.memory.Cells.NONE;
 
+import dev.gramme.model.encoding.ByteReader;
+import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,9 @@ public final class PackedCache {
     private final int[] slots;
     private int hand;
 
+    /** Holds the value that was read last. It may be large, so the next garbage collection takes it. */
+    private WeakReference<byte[]> scratch = new WeakReference<>(new byte[0]);
+
     public PackedCache(long capacityBytes) {
         this.capacityBytes = capacityBytes;
         this.slots = new int[Math.toIntExact(capacityBytes / BYTES_PER_SLOT + 1)];
@@ -40,6 +45,22 @@ public final class PackedCache {
     public byte @Nullable [] get(long hash, byte[] key) {
         int entry = find(hash, key);
         return entry == NONE ? null : cells.read(entry, KEY + key.length, cells.getInt(entry, VALUE_LENGTH));
+    }
+
+    /** Returns a reader of the key's value, which is valid until the next call; null if there is none. */
+    public @Nullable ByteReader read(long hash, byte[] key) {
+        int entry = find(hash, key);
+        if (entry == NONE) {
+            return null;
+        }
+        int length = cells.getInt(entry, VALUE_LENGTH);
+        byte[] value = scratch.get();
+        if (value == null || value.length < length) {
+            value = new byte[length + length / 32];
+            scratch = new WeakReference<>(value);
+        }
+        cells.read(entry, KEY + key.length, value, length);
+        return new ByteReader(value, 0, length);
     }
 
     /** Returns false if the value is too large. The key's earlier value is gone in any case. */

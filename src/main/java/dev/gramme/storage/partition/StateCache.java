@@ -2,6 +2,7 @@ package dev.gramme.storage.partition;
 
 import static dev.gramme.model.version.Hashes.mix;
 
+import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -69,12 +70,11 @@ final class StateCache {
     @Nullable
     Decoded get(int partition, Key key) {
         if (!recall(key)) {
-            byte[] found = entries.get(hash(partition, key), name(partition, key));
+            ByteReader found = entries.read(hash(partition, key), name(partition, key));
             if (found == null) {
                 return null;
             }
-            MemtableEntry entry = new MemtableEntry(found);
-            remember(key, new Decoded(key, entry.state(), entry.digest()));
+            remember(key, MemtableEntry.decode(found, (state, digest) -> new Decoded(key, state, digest)));
         }
         return last;
     }

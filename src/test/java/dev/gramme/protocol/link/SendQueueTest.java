@@ -2,6 +2,8 @@ package dev.gramme.protocol.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -49,7 +51,7 @@ class SendQueueTest {
     }
 
     private boolean offer(Message message) {
-        return queue.offer(message, MessageCodec.encode(message), Effects.NO_DEADLINE);
+        return queue.offer(message, MessageCodec.slices(message), Effects.NO_DEADLINE);
     }
 
     /** Sends one batch, and returns its size. */
@@ -58,14 +60,14 @@ class SendQueueTest {
         SendQueue.Turn turn = queue.take(BATCH_BYTES, peerFormat, nowNanos);
         expired.addAll(turn.expired());
         progress.addAll(turn.progress());
-        for (Bytes encoded : turn.encoded()) {
-            Message message = MessageCodec.decode(encoded);
-            Message whole = message instanceof Message.Fragment fragment ? reassembly.add(PEER, 0, fragment) : message;
-            if (whole != null) {
+        for (Slices encoded : turn.encoded()) {
+            Message whole = MessageCodec.decode(
+                    new ByteReader(encoded.toBytes()), (header, part) -> reassembly.add(PEER, 0, header, part));
+            if (!(whole instanceof Message.Fragment)) {
                 arrived.add(whole);
             }
         }
-        return turn.encoded().stream().mapToInt(Bytes::size).sum();
+        return turn.encoded().stream().mapToInt(Slices::size).sum();
     }
 
     private void sendAll() {
@@ -135,7 +137,7 @@ class SendQueueTest {
         Message first = put(1, "a", MEGABYTE);
         Message second = put(2, "b", MEGABYTE);
         List.of(first, second)
-                .forEach(each -> queue.offer(each, MessageCodec.encode(each), 3 * SendQueue.INSPECTION_NANOS));
+                .forEach(each -> queue.offer(each, MessageCodec.slices(each), 3 * SendQueue.INSPECTION_NANOS));
         sendAll();
         assertThat(arrived).containsExactly(first);
         assertThat(expired).containsExactly(second);
@@ -174,8 +176,26 @@ class SendQueueTest {
     @Test
     void unfinished_messages_of_many_nodes_stay_within_their_limit() {
         Message.Fragment first = new Message.Fragment(1, 3, 2 * MEGABYTE, 0, Bytes.of(new byte[MEGABYTE]));
-        IntStream.range(0, 100).forEach(node -> reassembly.add(new NodeId("n" + node), 0, first));
+        IntStream.range(0, 100)
+                .forEach(node -> reassembly.add(new NodeId("n" + node), 0, first, new ByteReader(first.part())));
         assertThat(reassembly.bytes()).isEqualTo(Reassembly.MAX_BYTES);
+    }
+
+    @Test
+    void interleaved_messages_of_more_connections_than_buffers_stay_apart() {
+        List<Message> sent =
+                IntStream.range(0, 6).mapToObj(id -> put(id, "k", 1_000 + id)).toList();
+        for (int half = 0; half < 4; half++) {
+            for (int connection = 0; connection < sent.size(); connection++) {
+                Bytes whole = MessageCodec.encode(sent.get(connection));
+                int offset = half % 2 * 500;
+                Message.Fragment header = new Message.Fragment(half / 2, 3, whole.size(), offset, Bytes.EMPTY);
+                ByteReader part = new ByteReader(whole.array(), offset, offset == 0 ? 500 : whole.size() - 500);
+
+                assertThat(reassembly.add(PEER, connection, header, part))
+                        .isEqualTo(offset == 0 ? null : sent.get(connection));
+            }
+        }
     }
 
     @Test

@@ -1,7 +1,8 @@
 package dev.gramme.sim.network;
 
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.link.Reassembly;
 import dev.gramme.protocol.link.SendQueue;
@@ -35,7 +36,7 @@ final class SlowLink {
 
     /** @param deadlineNanos on the timeline */
     void send(Message message, long deadlineNanos) {
-        if (!queue.offer(message, MessageCodec.encode(message), deadlineNanos)) {
+        if (!queue.offer(message, MessageCodec.slices(message), deadlineNanos)) {
             sender.undeliverable(to, message);
         } else if (!isBusy) {
             sendBatch();
@@ -50,7 +51,7 @@ final class SlowLink {
         SendQueue.Turn turn = queue.take(BATCH_BYTES, MessageCodec.FORMAT, timeline.nowNanos());
         turn.expired().forEach(message -> sender.undeliverable(to, message));
         turn.progress().forEach(report -> sender.receive(to, report));
-        long bytes = turn.encoded().stream().mapToLong(Bytes::size).sum();
+        long bytes = turn.encoded().stream().mapToLong(Slices::size).sum();
 
         // Frames carry their messages in Base64.
         timeline.after(bytes * 4 / 3 * Timeline.SECOND / bytesPerSecond, () -> {
@@ -59,10 +60,10 @@ final class SlowLink {
         });
     }
 
-    private void pass(Bytes encoded) {
-        Message message = MessageCodec.decode(encoded);
-        Message whole = message instanceof Message.Fragment fragment ? reassembly.add(to, 0, fragment) : message;
-        if (whole != null) {
+    private void pass(Slices encoded) {
+        Message whole = MessageCodec.decode(
+                new ByteReader(encoded.toBytes()), (header, part) -> reassembly.add(to, 0, header, part));
+        if (!(whole instanceof Message.Fragment)) {
             onward.accept(whole);
         }
     }

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.PersistCallback;
@@ -91,10 +91,8 @@ class LogTest {
         return set(i, state(i + 1, "value " + i + "x".repeat(i % 7 * 30)));
     }
 
-    private static ByteWriter encoded(Mutation mutation) {
-        ByteWriter bytes = new ByteWriter(512);
-        MutationCodec.write(bytes, LogRecord.of(List.of(mutation)));
-        return bytes;
+    private static Slices encoded(Mutation mutation) {
+        return MutationCodec.encode(LogRecord.of(List.of(mutation)));
     }
 
     /** Writes frames with one mutation each. Returns where each frame ends. */
@@ -102,9 +100,9 @@ class LogTest {
         List<Long> ends = new ArrayList<>();
         FrameBuffer frame = new FrameBuffer();
         for (int i = 0; i < frames; i++) {
-            ByteWriter bytes = encoded(mutation(i));
+            Slices bytes = encoded(mutation(i));
             frame.begin();
-            frame.add(bytes.array(), bytes.size());
+            frame.add(bytes);
             assertEquals(PersistCallback.Outcome.DURABLE, writer.commit(frame, force, false));
             ends.add(writer.bytes());
         }
@@ -318,9 +316,9 @@ class LogTest {
             writer.prepareSegment();
             return new IOException("No space left on device");
         };
-        ByteWriter bytes = encoded(mutation(0));
+        Slices bytes = encoded(mutation(0));
         frame.begin();
-        frame.add(bytes.array(), bytes.size());
+        frame.add(bytes);
 
         assertEquals(PersistCallback.Outcome.FULL, writer.commit(frame, true, false));
 
@@ -335,14 +333,14 @@ class LogTest {
         writer.prepareSegment();
         writer.roll();
         disk.full = true;
-        ByteWriter bytes = encoded(mutation(7));
+        Slices bytes = encoded(mutation(7));
         frame.begin();
-        frame.add(bytes.array(), bytes.size());
+        frame.add(bytes);
         assertEquals(PersistCallback.Outcome.FULL, writer.commit(frame, true, false));
         disk.full = false;
 
         frame.begin();
-        frame.add(bytes.array(), bytes.size());
+        frame.add(bytes);
         assertEquals(PersistCallback.Outcome.DURABLE, writer.commit(frame, true, true));
         writer.close();
 
@@ -378,9 +376,9 @@ class LogTest {
         write(writer, 1, true);
         writer.roll();
         disk.full = true;
-        ByteWriter bytes = encoded(mutation(7));
+        Slices bytes = encoded(mutation(7));
         frame.begin();
-        frame.add(bytes.array(), bytes.size());
+        frame.add(bytes);
         assertEquals(PersistCallback.Outcome.FULL, writer.commit(frame, true, false));
         disk.full = false;
         Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> {

@@ -3,6 +3,8 @@ package dev.gramme.storage.memory;
 import static dev.gramme.model.version.Hashes.mix;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.encoding.ByteReader;
+import java.nio.ByteBuffer;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +35,13 @@ class PackedCacheTest {
             byte[] key = new byte[number];
             byte[] found = cache.get(hash, key);
             assertThat(cache.contains(hash, key)).isEqualTo(found != null);
+            ByteReader reader = cache.read(hash, key);
+            assertThat(
+                            reader == null
+                                    ? null
+                                    : reader.drainTo(ByteBuffer.allocate(reader.remaining()))
+                                            .array())
+                    .isEqualTo(found);
             if (found == null && latest[number] != null) {
                 misses++;
             } else {
