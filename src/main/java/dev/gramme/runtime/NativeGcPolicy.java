@@ -65,7 +65,8 @@ final class NativeGcPolicy implements BooleanSupplier {
         @Substitute
         UnsignedWord getMaximumFreeAlignedChunksSize() {
             long room = Math.max(0, limitBytes - Collector.getChunkBytes().rawValue());
-            return getYoungGenerationCapacity().add(WordFactory.unsigned(room));
+            long young = getYoungGenerationCapacity().rawValue();
+            return WordFactory.unsigned(young + room - NativeLargeArrays.keepAtMost(young));
         }
     }
 
