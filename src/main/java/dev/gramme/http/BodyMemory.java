@@ -93,7 +93,7 @@ public final class BodyMemory {
 
     /** Runs a step of a request with a part of its memory, which is released when the step ends. */
     public static <T> Uni<T> during(Reservation memory, Function<Reservation, Uni<T>> step) {
-        return new ReservingStep<>(memory, step);
+        return new ReservedPart.Step<>(memory, step);
     }
 
     /**

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.link.Reassembly;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.burst.Burst;
 import java.util.List;
 import org.jboss.logging.Logger;
 

@@ -7,6 +7,7 @@ import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.burst.Burst;
 import io.vertx.core.Handler;
 import io.vertx.core.net.NetSocket;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package dev.gramme.transport;
+package dev.gramme.transport.burst;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

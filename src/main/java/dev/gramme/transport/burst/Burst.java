@@ -1,4 +1,4 @@
-package dev.gramme.transport;
+package dev.gramme.transport.burst;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +56,7 @@ public final class Burst {
     }
 
     /** The same for the flush of a connection, which is needed once for all its messages. */
-    static void onceAtEnd(Runnable flush) {
+    public static void onceAtEnd(Runnable flush) {
         Burst burst = OF_THREAD.get();
         if (!burst.isOpen) {
             flush.run();
