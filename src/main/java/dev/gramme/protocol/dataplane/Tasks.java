@@ -10,8 +10,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The components of a data plane that do periodic work, such as checking timeouts or delivering hints. Each
- * {@link DataEvent.Tick} calls them in the order in which {@link PlaneComponents} has added them. A task either polls or
- * knows its next deadline, and {@link NextTick} schedules the ticks accordingly.
+ * {@link DataEvent.Tick} calls them in the order in which {@link PlaneComponents} has added them. A task either polls
+ * or knows its next deadline, and {@link NextTick} schedules the ticks accordingly.
  */
 final class Tasks {
 

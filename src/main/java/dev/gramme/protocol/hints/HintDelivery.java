@@ -63,8 +63,9 @@ public final class HintDelivery {
     static final int HINT_COST_BYTES = 4 * BackgroundBudget.KEY_COST_BYTES;
 
     /**
-     * Under load, an owner rests this many times as long as its last batch took, up to {@link #IDLE_MILLIS}. All nodes
-     * deliver to it at once, and this node's budget can't see how busy that makes it.
+     * Under load, an owner rests this many times as long as its last batch took, up to {@link #IDLE_MILLIS}, for
+     * which the loop stays awake. All nodes deliver to it at once, and this node's budget can't see how busy that makes
+     * it.
      */
     private static final int REST_FACTOR = 4;
 
@@ -209,11 +210,13 @@ public final class HintDelivery {
     private void sendBatch(NodeId id, DeliveryState owner, List<Hints.Hint> selected, EventContext event) {
         boolean isHurried = expiry.isHurried(id);
         long maxBytes = isHurried ? MAX_BATCH_BYTES : context.budget().sliceBytes(MAX_BATCH_BYTES);
+        // Hints share their fsyncs, so a batch may cost a few slices. Other background work waits that long.
+        long maxHints = maxBytes < MAX_BATCH_BYTES ? 1 + 4 * maxBytes / HINT_COST_BYTES : selected.size();
         int taken = 0;
         boolean skipped = false;
         long bytes = 0;
         for (Hints.Hint hint : selected) {
-            if (bytes >= maxBytes || !owner.requests.hasRoom()) {
+            if (bytes >= maxBytes || taken == maxHints || !owner.requests.hasRoom()) {
                 // Begin the next batch behind this one, so that a hint that can't be written does not delay the others.
                 owner.nextPartition =
                         context.loopPartitions().after(selected.get(taken - 1).partition());
