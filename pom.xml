@@ -62,7 +62,7 @@
     <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-J-Djdk.http.auth.tunneling.disabledSchemes=none,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,-J-Dio.netty.recycler.maxCapacityPerThread=0,${native.cpu},${native.gc},${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
     <!-- See the profile native-aes. -->
     <native.cpu>-J-Dnative.aes=false</native.cpu>
-    <!-- Enables runtime.NativeGcPolicy. An object is promoted when it survives its second collection. -->
+    <!-- Enables runtime.graal.NativeGcPolicy. An object is promoted when it survives its second collection. -->
     <native.gc>-J-Dnative.short-pauses=true,-H:InitialCollectionPolicy=Proportionate,-H:MaxSurvivorSpaces=1,-R:MaximumYoungGenerationSizePercent=10</native.gc>
     <!-- GraalVM Community and Mandrel inline only trivial methods, which by default leaves out even String.charAt.
          They also do not prefetch the memory for new objects by default. The last five options leave out padding and
@@ -140,7 +140,7 @@
     </dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
     <dependency><groupId>org.graalvm.sdk</groupId><artifactId>nativeimage</artifactId><scope>provided</scope></dependency>
-    <!-- Only for an annotation that runtime.NativeLargeArrays needs. -->
+    <!-- Only for an annotation that runtime.graal.NativeLargeArrays needs. -->
     <dependency>
       <groupId>org.graalvm.nativeimage</groupId><artifactId>svm</artifactId><version>25.0.2</version><scope>provided</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -2,6 +2,8 @@ package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.MessageCodec;
 import java.util.List;
 
 /**
@@ -22,5 +24,36 @@ record Batch(NodeId from, List<Message> messages, List<Skipped> skipped, long by
 
     int messageCount() {
         return messages.size() + skipped.size();
+    }
+
+    /**
+     * Lets a batch cross the local Vert.x event bus, which requires a codec for every custom type. The batch is passed
+     * as an object and never leaves the process, so nothing is encoded.
+     */
+    static final class LocalCodec implements MessageCodec<Batch, Batch> {
+        @Override
+        public void encodeToWire(Buffer buffer, Batch batch) {
+            throw new UnsupportedOperationException("a batch crosses the local event bus only");
+        }
+
+        @Override
+        public Batch decodeFromWire(int position, Buffer buffer) {
+            throw new UnsupportedOperationException("a batch crosses the local event bus only");
+        }
+
+        @Override
+        public Batch transform(Batch batch) {
+            return batch;
+        }
+
+        @Override
+        public String name() {
+            return "gramme.batch";
+        }
+
+        @Override
+        public byte systemCodecID() {
+            return -1;
+        }
     }
 }

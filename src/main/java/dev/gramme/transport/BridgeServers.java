@@ -41,7 +41,7 @@ final class BridgeServers {
     /** Starts all servers, and returns their port. */
     Future<Integer> listen() {
         try {
-            eventBus.registerDefaultCodec(Batch.class, new LocalBatchCodec());
+            eventBus.registerDefaultCodec(Batch.class, new Batch.LocalCodec());
         } catch (IllegalStateException e) {
             return Future.failedFuture(
                     new IllegalStateException("this Vert.x instance carries a transport already", e));

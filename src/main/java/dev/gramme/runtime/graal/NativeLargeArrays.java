@@ -1,4 +1,4 @@
-package dev.gramme.runtime;
+package dev.gramme.runtime.graal;
 
 import com.oracle.svm.core.Uninterruptible;
 import com.oracle.svm.core.annotate.Alias;
