@@ -41,11 +41,14 @@ final class NativeLargeArrays implements BooleanSupplier {
 
     private static long maxBytes;
 
-    /** Whether this is a build with the collector that the patches were written for: the open one of GraalVM 25. */
+    /**
+     * Whether this is a build with the collector that the patches were written for: the open one of GraalVM 25.0.
+     * Before you allow another, check that it does not take new unaligned chunks to be zeroed.
+     */
     @Override
     public boolean getAsBoolean() {
         return new NativeGcPolicy().getAsBoolean()
-                && Runtime.version().feature() == 25
+                && System.getProperty("org.graalvm.version", "").startsWith("25.0.")
                 && !System.getProperty("java.vendor.version", "").contains("Oracle")
                 && exists(PROVIDER)
                 && exists("com.oracle.svm.core.Uninterruptible");
