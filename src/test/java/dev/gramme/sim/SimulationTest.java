@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.changes.StreamsShowEveryChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -84,7 +85,9 @@ class SimulationTest {
         missing.addAll(List.of(MetricEvent.values()));
         missing.removeAll(WITH_OWN_TESTS);
         for (Simulation.Verdict verdict : verdicts) {
-            if (verdict.acknowledgedWrites() > 0 || verdict.tally().judgedBy(StrongKeysAreLinearizable.class) > 0) {
+            if (verdict.acknowledgedWrites() > 0
+                    || verdict.tally().judgedBy(StrongKeysAreLinearizable.class) > 0
+                    || verdict.tally().judgedBy(StreamsShowEveryChange.class) > 0) {
                 missing.remove(verdict.scenario());
                 verdict.faults().forEach(missing::remove);
                 missing.removeAll(verdict.rareCases().keySet());
