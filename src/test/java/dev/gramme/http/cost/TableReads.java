@@ -56,6 +56,16 @@ final class TableReads {
 
     /** Writes the items with these numbers, at most 25. */
     static void fill(MeteredCluster cluster, int from, int to) {
+        // A stream is read in whole stored pages, so the oldest one must not depend on when its changes arrive.
+        int first = Math.max(from, PAGE);
+        if (from < first) {
+            write(cluster, from, first);
+            cluster.settle();
+        }
+        write(cluster, first, to);
+    }
+
+    private static void write(MeteredCluster cluster, int from, int to) {
         for (String table : List.of("orders", "carts", "users", "photos")) {
             String put = "{PutRequest:{Item:{%s, price:{N:'-#'}, city:{S:'Oslo'}, padding:{S:'%s'}}}}"
                     .formatted(
