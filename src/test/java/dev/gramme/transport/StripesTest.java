@@ -80,7 +80,12 @@ class StripesTest {
         n2.close();
         Node.soon().until(() -> !n1.to(n2.id).connected());
         n2 = open("n2", n2.port());
-        openStripes();
+        n1.reaches(n2);
+        // The first connection may come before all event loops listen, and then shares its thread with a later one.
+        Node.soon().untilAsserted(() -> {
+            send(LOOPS, 1);
+            assertThat(n2.transport.counts().inboundConnections.sum()).isEqualTo(LOOPS);
+        });
 
         n1.transport.peers(new TreeMap<>());
         Node.soon().until(() -> n2.transport.counts().inboundConnections.sum() == 0);
