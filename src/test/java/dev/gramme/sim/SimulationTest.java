@@ -1,11 +1,11 @@
 package dev.gramme.sim;
 
-import dev.gramme.sim.changes.StreamsShowEveryChange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.history.StrongKeysAreLinearizable;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Tally;
