@@ -5,7 +5,7 @@ import dev.gramme.model.access.Permission;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
-import dev.gramme.runtime.rate.TokenBucket;
+import dev.gramme.rate.TokenBucket;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package dev.gramme.http;
 
-import dev.gramme.runtime.rate.TokenBucket;
+import dev.gramme.rate.TokenBucket;
 import java.util.concurrent.TimeUnit;
 
 /**

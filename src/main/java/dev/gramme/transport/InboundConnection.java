@@ -1,7 +1,7 @@
 package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.runtime.rate.TokenBucket;
+import dev.gramme.rate.TokenBucket;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

@@ -1,6 +1,6 @@
 package dev.gramme.transport;
 
-import dev.gramme.runtime.rate.TokenBucket;
+import dev.gramme.rate.TokenBucket;
 import io.vertx.core.net.NetSocket;
 import org.jboss.logging.Logger;
 

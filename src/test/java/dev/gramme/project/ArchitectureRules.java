@@ -33,11 +33,11 @@ final class ArchitectureRules {
 
     private static final List<String> PURE = List.of("model", "protocol");
 
-    /** Packages that act. They may use the pure packages and {@code runtime}, which connects them. */
+    /** Packages that act. They may use the pure packages, and {@code runtime} connects them. */
     private static final List<String> OUTER = List.of("storage", "transport", "http", "cli");
 
     /** Packages that serve the outer ones. */
-    private static final List<String> SHARED = List.of("tls", "api", "client", "tools");
+    private static final List<String> SHARED = List.of("tls", "rate", "api", "client", "tools");
 
     private static final List<String> PLANES = List.of("protocol.controlplane", "protocol.dataplane");
 
@@ -90,10 +90,12 @@ final class ArchitectureRules {
         PURE.forEach(name -> rules.addAll(List.of(decidesOnly(name), needsNoLock(name))));
         JSON_READERS.forEach(name -> rules.add(decidesOnly(name)));
         rules.add(usesOnly("tls", List.of()));
-        rules.add(usesOnly("runtime.rate", List.of()));
+        rules.add(usesOnly("rate", List.of()));
         rules.add(usesOnly("client", List.of()));
         rules.add(usesOnly("api", List.of("model.json")));
         OUTER.forEach(name -> rules.add(meetsOuterPackagesOnlyInRuntime(name)));
+        rules.add(hasNoDependency("storage..", "runtime.."));
+        rules.add(hasNoDependency("transport..", "runtime.."));
         FRONT_ENDS.forEach(name -> rules.add(isUsedByNoOtherPackage(name)));
         Stream.of(
                         PURE,

@@ -1,6 +1,6 @@
 package dev.gramme.http.access;
 
-import dev.gramme.runtime.rate.TokenBucket;
+import dev.gramme.rate.TokenBucket;
 import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.TimeUnit;
 

@@ -1,4 +1,4 @@
-package dev.gramme.runtime.rate;
+package dev.gramme.rate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -3,6 +3,6 @@
  * not part of {@code model}, because several threads may share a limit.
  */
 @NullMarked
-package dev.gramme.runtime.rate;
+package dev.gramme.rate;
 
 import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,4 @@
-package dev.gramme.runtime.rate;
+package dev.gramme.rate;
 
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
