@@ -13,8 +13,8 @@ import io.smallrye.mutiny.Uni;
 
 /**
  * Lets the HTTP layer read and change the access keys, the credentials of clients. The keys belong to the control
- * plane, the single-threaded state machine for cluster-wide settings. Changes are queued for it on the
- * {@link ControlLoop}. Reads do not wait for that loop, but use the immutable table that it published last.
+ * plane. Changes are queued for it on the {@link ControlLoop}. Reads do not wait for that loop, but use the immutable
+ * table that it published last.
  */
 final class LocalAccessKeys implements AccessKeys {
     private final ControlLoop control;

@@ -20,10 +20,9 @@ import java.util.SortedMap;
 import java.util.function.LongFunction;
 
 /**
- * Lets the HTTP layer read and change the properties of buckets. They belong to the control plane, the single-threaded
- * state machine for cluster-wide settings, and changes are queued for it on the {@link ControlLoop}. Reads do not wait
- * for that loop, but use the properties that it published last. Changes of DynamoDB tables go to the {@link TableLoop},
- * because nodes must agree on them first.
+ * Lets the HTTP layer read and change the properties of buckets. They belong to the control plane, and changes are
+ * queued for it on the {@link ControlLoop}. Reads do not wait for that loop, but use the properties that it published
+ * last. Changes of DynamoDB tables go to the {@link TableLoop}, because nodes must agree on them first.
  */
 final class LocalBuckets implements Buckets {
     private final ServerSettings settings;

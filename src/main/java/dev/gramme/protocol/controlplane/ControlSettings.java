@@ -9,8 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration of a node's control plane, the state machine that gossips with the other nodes about members, the
- * ring, bucket properties and access keys.
+ * The configuration of a node's control plane.
  *
  * @param bootId a random number, new at each start: it tells two processes with one node id apart, and seeds all
  *     randomness
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param bridge the address at which other nodes connect to this one, host:port
  * @param http address of this node's REST interface as others reach it, host:port
  * @param program the version of Gramme, for operators
- * @param loops the number of data planes, the state machines among which this node divides its partitions
+ * @param loops the number of data planes
  * @param timings of failure detection and gossip
  * @param initial the first ring of a new cluster, if this node was given the list of its members; null if it joins a
  *     cluster

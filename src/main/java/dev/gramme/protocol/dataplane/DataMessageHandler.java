@@ -30,8 +30,8 @@ import dev.gramme.protocol.strong.Acceptor;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 
 /**
- * Routes the messages that reach a {@link DataPlane}, the state machine for a share of this node's partitions: requests
- * of other nodes, replies, and reports of failed deliveries.
+ * Routes the messages that reach a {@link DataPlane}: requests of other nodes, replies, and reports of failed
+ * deliveries.
  *
  * <p>A request is routed by its type. Most replies are routed by their id, which says whether the {@link Coordinator}
  * or some background work has sent the request ({@link RequestIds}).

@@ -17,8 +17,7 @@ import dev.gramme.protocol.transfer.PartitionCleanup;
 import dev.gramme.protocol.transfer.TransferSource;
 
 /**
- * Creates and ticks the components that move data to its owners in the background, for one data plane, the state
- * machine that serves a share of this node's partitions:
+ * Creates and ticks the components that move data to its owners in the background, for one data plane:
  *
  * <ul>
  *   <li>{@link HintDelivery} hands hints to owners that are back.

@@ -24,10 +24,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Collects the {@link DataEffect}s of a data plane while it handles one event. A data plane is the state machine for a
- * share of this node's partitions, and {@code loop} is its number. It does no I/O: its components call the methods of
- * {@link Effects} to send, write or answer, and each call only adds to a list. The plane {@linkplain #take takes} that
- * list at the end of the event, for the runtime to carry out.
+ * Collects the {@link DataEffect}s of a data plane while it handles one event. The plane does no I/O: its components
+ * call the methods of {@link Effects} to send, write or answer, and each call only adds to a list. The plane
+ * {@linkplain #take takes} that list at the end of the event, for the runtime to carry out.
  *
  * <p>This class also issues the ids of requests to other nodes, and of writes to the log.
  */

@@ -21,8 +21,8 @@ import dev.gramme.protocol.core.MetricEvent;
  * machine, whose monotonic clock stands still. The time of day would tell, but it also jumps when the clock is
  * corrected, which must not make the node refuse puts.
  *
- * <p>Each data plane, the state machine for a share of this node's partitions, has its own guard. Even an idle plane
- * gets a timer event (a tick) twice a second, so the guard takes any long gap between two events for a pause.
+ * <p>Each data plane has its own guard. Even an idle plane gets a tick twice a second, so the guard takes any long gap
+ * between two events for a pause.
  */
 public final class StaleRequestGuard {
     /**

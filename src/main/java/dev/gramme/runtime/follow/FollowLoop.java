@@ -31,10 +31,9 @@ import org.jboss.logging.Logger;
  * five, for example, the two new nodes join without an operator.
  *
  * <p>A thread of its own polls the wanted number of nodes from the {@link SizeSource}, and hands it to the control
- * plane, the state machine for membership that runs on the {@link ControlLoop}. That answers with a
- * {@link FollowDecision}, which this class carries out: it commits the ring change, if there is one, and tells a node
- * that has received SIGTERM when it {@link #mayStop}. A node that is no longer wanted, for example, must first hand off
- * its data.
+ * plane on the {@link ControlLoop}. That answers with a {@link FollowDecision}, which this class carries out: it
+ * commits the ring change, if there is one, and tells a node that has received SIGTERM when it {@link #mayStop}. A node
+ * that is no longer wanted, for example, must first hand off its data.
  */
 public final class FollowLoop implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");

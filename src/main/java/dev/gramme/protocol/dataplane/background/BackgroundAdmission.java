@@ -4,8 +4,8 @@ import dev.gramme.protocol.core.BackgroundBudgets;
 
 /**
  * Throttles background work, such as repair and backups, so that it does not slow clients down (Dynamo, section 6.5).
- * All data planes of a node, the state machines that serve its partitions, share one instance. They report latencies
- * with {@link #observe}, and ask the budgets from the inherited {@code of} before each piece of background work.
+ * All data planes of a node share one instance. They report latencies with {@link #observe}, and ask the budgets from
+ * the inherited {@code of} before each piece of background work.
  */
 public interface BackgroundAdmission extends BackgroundBudgets {
     /**

@@ -18,9 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the latency of one data plane, the state machine for a share of this node's partitions, so that background
- * work can be throttled when it slows clients down. It sees each event before the plane does and the resulting effects
- * afterwards, and times a request from its event to the effect that answers it.
+ * Measures the latency of one data plane, so that background work can be throttled when it slows clients down. It sees
+ * each event before the plane does and the resulting effects afterwards, and times a request from its event to the
+ * effect that answers it.
  *
  * <p>It reports how long clients wait for answers, how long other nodes wait until a write that they coordinate is
  * durable here, how late the plane's timer events (ticks) come, and how many events are queued then.
