@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Reads the backups that the released programs made. */
+/** Reads the backups that the released versions made. */
 class ReleasedBackupTest {
     @TempDir
     private Path directory;
@@ -36,7 +36,7 @@ class ReleasedBackupTest {
     }
 
     @ParameterizedTest
-    @EnumSource(from = "FIFTH")
+    @EnumSource(from = "V0_5")
     void an_encrypted_backup_is_read_only_with_its_key(Release release) throws IOException {
         Path backup = release.unpack("encrypted", directory.resolve("backup"));
         Path key = Files.write(

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Each flag in the help of the released programs still exists, and means the same. */
+/** Each flag in the help of the released versions still exists, and means the same. */
 class ReleasedFlagsTest {
     private static final Pattern COMMAND = Pattern.compile("\\$ gramme(.*) --help");
     private static final Pattern OPTION = Pattern.compile(" {2}(?:(-\\w), | {4})(--[a-z0-9-]+)([=\\[]?).*");

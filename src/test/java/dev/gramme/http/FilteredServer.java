@@ -21,7 +21,7 @@ public final class FilteredServer implements AutoCloseable {
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
     private final HttpServer server;
 
-    /** @param others registers filters beside that of {@link KeyPathFilter} */
+    /** @param others registers filters in addition to that of {@link KeyPathFilter} */
     public FilteredServer(Consumer<Filters> others) {
         this(new HttpServerOptions(), others);
     }

@@ -57,7 +57,7 @@ class RequestRunnerTest {
     }
 
     @Test
-    void requests_whose_clients_have_gone_do_not_count_as_under_way() {
+    void requests_whose_clients_have_gone_do_not_count_as_in_flight() {
         for (int i = 0; i < Client.MAX_IN_FLIGHT; i++) {
             run(Uni.createFrom().nothing()).subscribe().with(reply -> {}).cancel();
         }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Twenty clients change two documents at all of five nodes. Meanwhile nodes are killed and paused, and the network is
- * split. So several nodes carry out the same change: a paused one when it wakes up, and one on the other side of a
- * split before the sides meet again.
+ * partitioned. So several nodes carry out the same change: a paused one when it wakes up, and one on the other side of
+ * a network partition before the sides meet again.
  */
 @Tag("native-in-ci")
 @Tag("mostly-waits")
@@ -35,7 +35,7 @@ class DocumentsIT {
     private Path directory;
 
     @Test
-    void each_acknowledged_change_is_there_once_after_kills_and_pauses_and_a_split() throws Exception {
+    void each_acknowledged_change_is_there_once_after_kills_and_pauses_and_a_network_partition() throws Exception {
         try (Namespaces network = Namespaces.make(directory, NODES_ON_THE_LEFT);
                 TestCluster cluster = TestCluster.start(directory, network, NODES);
                 DocumentLoad load = DocumentLoad.start(cluster, CLIENTS, GAP)) {

@@ -30,7 +30,7 @@ import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
-/** Clients of DynamoDB's API count and fill a set, while a node is killed and while the network is split. */
+/** Clients of DynamoDB's API count and fill a set, while a node is killed and while the network is partitioned. */
 @Tag("native-in-ci")
 @Tag("mostly-waits")
 class DynamoDbFaultsIT {
@@ -62,7 +62,7 @@ class DynamoDbFaultsIT {
     }
 
     @Test
-    void an_always_writable_table_has_the_adds_of_both_sides_of_a_split_once() throws Exception {
+    void an_always_writable_table_has_the_adds_of_both_sides_of_a_network_partition_once() throws Exception {
         try (Namespaces network = Namespaces.make(directory, 2);
                 TestCluster cluster = TestCluster.start(directory, network, 3, "--dynamodb", "--partitions", "8")) {
             create(cluster, true);

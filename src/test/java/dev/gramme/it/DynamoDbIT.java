@@ -285,7 +285,7 @@ class DynamoDbIT {
         Path file = Files.writeString(
                 directory.resolve("export.json"), "{\"Item\":{\"id\":{\"S\":\"ann\"},\"age\":{\"N\":\"7\"}}}\n");
         ProcessBuilder command = new ProcessBuilder(
-                        cluster.node(1).commandBeside("import", "--table", "moved", file.toString()))
+                        cluster.node(1).commandOnHost("import", "--table", "moved", file.toString()))
                 .redirectErrorStream(true);
         command.environment().put("GRAMME_KEY", TestNode.SECRET);
 

@@ -84,7 +84,7 @@ class IndexesIT {
         assertThat(list(cluster.node(3), ROME + "&from=8&to=14&reverse=true&values=true"))
                 .containsExactly("o12", "o10", "o8");
         Process ls = new ProcessBuilder(cluster.node(1)
-                        .commandBeside("ls", "orders", "--index", "due", "--equals", "Oslo", "--limit", "2"))
+                        .commandOnHost("ls", "orders", "--index", "due", "--equals", "Oslo", "--limit", "2"))
                 .redirectErrorStream(true)
                 .start();
         assertThat(ls.inputReader().lines()).containsExactly("o1", "o3");

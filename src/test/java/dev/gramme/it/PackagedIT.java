@@ -197,7 +197,7 @@ class PackagedIT {
                         .filter(line -> line.startsWith("gramme_log_forces_total "))
                         .map(line -> Double.valueOf(line.substring(line.indexOf(' ') + 1))))
                 .singleElement()
-                .matches(forces -> forces >= 1, "at least one force");
+                .matches(fsyncs -> fsyncs >= 1, "at least one fsync");
     }
 
     @Test

@@ -156,9 +156,9 @@ class RecordsIT {
                 List.of("--cluster", "copy", "--replicas", "1", "--partitions", "5"));
         try {
             copy.start();
-            run(cluster.node(1).commandBeside("backup", "--to", backup));
+            run(cluster.node(1).commandOnHost("backup", "--to", backup));
             copy.awaitReady();
-            run(copy.commandBeside("restore", "--from", backup));
+            run(copy.commandOnHost("restore", "--from", backup));
             return copy;
         } catch (Throwable e) {
             copy.close();

@@ -14,7 +14,7 @@ import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.ReadBack;
-import dev.gramme.it.harness.ReleasedProgram;
+import dev.gramme.it.harness.ReleasedBuild;
 import dev.gramme.it.harness.Retries;
 import dev.gramme.it.harness.SavedPositions;
 import dev.gramme.it.harness.TestCluster;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Upgrades a cluster from a released program to this build, node by node and under load. Between the steps, old and
+ * Upgrades a cluster from a released version to this build, node by node and under load. Between the steps, old and
  * new nodes serve together.
  */
 @Tag("native-in-ci")
@@ -61,9 +61,9 @@ class RollingUpgradeIT {
     @ParameterizedTest
     @MethodSource("releases")
     void a_cluster_is_upgraded_node_by_node_under_load_without_losing_a_write(Release release) throws Exception {
-        Program.Build released = ReleasedProgram.unpack(release, directory.resolve("released"));
-        boolean hasEveryKind = release.compareTo(Release.THIRD) >= 0;
-        boolean hasFeaturesOf04 = release.compareTo(Release.FOURTH) >= 0;
+        Program.Build released = ReleasedBuild.unpack(release, directory.resolve("released"));
+        boolean hasEveryKind = release.compareTo(Release.V0_3) >= 0;
+        boolean hasFeaturesOf04 = release.compareTo(Release.V0_4) >= 0;
         String[] flags = ("--partitions 8 --drain-timeout 2000" + (hasEveryKind ? " --dynamodb" : "")).split(" ");
         try (TestCluster cluster = TestCluster.start(released, directory, id -> place(id, hasFeaturesOf04), 3, flags);
                 Load load = Load.start(cluster, "", 6, 60, "released")) {
@@ -111,7 +111,7 @@ class RollingUpgradeIT {
             Members.awaitNoHints(cluster);
             ReadBack.everywhere(cluster.nodes(), acknowledged, "?r=2");
             if (!hasEveryKind) {
-                assertReleasedProgramStaysOutOnceDocumentsAreMerged(cluster, released);
+                assertReleasedVersionStaysOutOnceDocumentsAreMerged(cluster, released);
             }
         }
     }
@@ -122,7 +122,7 @@ class RollingUpgradeIT {
             assertThat(run.out()).as(run.err()).contains("run different versions");
             assertThat(run.out().contains("could not be checked fully"))
                     .as(run.out())
-                    .isEqualTo(release == Release.FOURTH);
+                    .isEqualTo(release == Release.V0_4);
         }
     }
 
@@ -142,7 +142,7 @@ class RollingUpgradeIT {
         Members.awaitAllUp(cluster);
     }
 
-    /** Goes back to the released program, as the manual says. */
+    /** Goes back to the released version, as the manual says. */
     private static void goBack(TestCluster cluster, TestNode node, Program.Build released) throws InterruptedException {
         Draining.of(cluster, node);
         node.wipe();
@@ -159,7 +159,7 @@ class RollingUpgradeIT {
     /** The background deletes run during the other checks, so that the test rarely waits for them. */
     private static void assertNodesWorkTogether(TestCluster cluster, Release release, String step) {
         List<Runnable> deletes = new ArrayList<>();
-        if (release != Release.FIRST) {
+        if (release != Release.V0_1) {
             cluster.nodes()
                     .forEach(asked ->
                             deletes.add(deleteManyKeys(cluster, asked, "/v1/kv/" + step + "-at-" + asked.id())));
@@ -195,7 +195,7 @@ class RollingUpgradeIT {
         assertThat(stream.statusCode()).as(stream.body()).isEqualTo(400);
     }
 
-    private static void assertReleasedProgramStaysOutOnceDocumentsAreMerged(TestCluster cluster, Program.Build released)
+    private static void assertReleasedVersionStaysOutOnceDocumentsAreMerged(TestCluster cluster, Program.Build released)
             throws InterruptedException {
         ok(setPolicy(cluster.node(1), "profiles", "merge"));
         TestNode last = cluster.node(3);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Splits five nodes into three and two by cutting the link between two switches. Both sides first commit different
- * changes of the ring, and then take writes while their changes are under way.
+ * changes of the ring, and then take writes while their changes are in progress.
  *
  * <p>When the link is back, every node has exactly the siblings that both sides wrote, and the two changes end in one
  * ring.
@@ -51,7 +51,7 @@ class SplitBrainIT {
     private final SortedMap<String, String> contexts = new TreeMap<>();
 
     @Test
-    void after_a_split_every_node_has_the_writes_of_both_sides_and_the_same_ring() throws Exception {
+    void after_a_network_partition_every_node_has_the_writes_of_both_sides_and_the_same_ring() throws Exception {
         try (Namespaces network = Namespaces.make(directory, NODES_ON_THE_LEFT);
                 TestCluster cluster = TestCluster.start(directory, network, NODES, "--partitions", "32")) {
             List<TestNode> left = cluster.nodes().subList(0, NODES_ON_THE_LEFT);
@@ -61,7 +61,7 @@ class SplitBrainIT {
 
             network.cut();
             awaitSplit(left, right);
-            // Both sides write while a change is under way, which can't end before the split does.
+            // Both sides write while a change is in progress, which can't end before the network partition does.
             commitOnBothSides(left.get(1), right.get(1));
             awaitInProgress(left);
             awaitInProgress(right);
@@ -78,7 +78,7 @@ class SplitBrainIT {
         }
     }
 
-    /** Writes the keys that exist before the split, of every kind. */
+    /** Writes the keys that exist before the network partition, of every kind. */
     private void writeFirstVersions(List<TestNode> nodes) {
         for (String kind : List.of("both", "left", "right", "neither", "twice", "merged")) {
             for (int i = 0; i < KEYS_PER_KIND; i++) {
@@ -97,7 +97,7 @@ class SplitBrainIT {
 
     /** Waits until writes need the owners of both rings. */
     private static void awaitInProgress(List<TestNode> side) {
-        Awaitility.await("a change is under way").atMost(TIMEOUT).untilAsserted(() -> {
+        Awaitility.await("a change is in progress").atMost(TIMEOUT).untilAsserted(() -> {
             for (TestNode node : side) {
                 JsonNode change = Operator.status(node).path("change");
                 assertThat(change.isObject()).as("at %s: %s", node.id(), change).isTrue();
@@ -141,7 +141,7 @@ class SplitBrainIT {
         }
     }
 
-    /** Writes as a client that has read the value from before the split. */
+    /** Writes as a client that has read the value from before the network partition. */
     private void replace(TestNode node, String key, String value) {
         write(node, key, value, with(contexts.get(key)));
         expect(key, value);

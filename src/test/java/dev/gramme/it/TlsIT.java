@@ -46,7 +46,7 @@ class TlsIT {
     private Path directory;
 
     @Test
-    void a_running_cluster_is_closed_and_renews_its_certificates() throws Exception {
+    void a_running_cluster_is_secured_and_renews_its_certificates() throws Exception {
         Path certificates = directory.resolve("certificates");
         command("tls", "init", certificates.toString(), "--hosts", "localhost");
         String tls = certificates.resolve("localhost").toString();

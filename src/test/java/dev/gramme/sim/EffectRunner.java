@@ -143,7 +143,7 @@ final class EffectRunner {
 
     private void publish(ClusterView published) {
         ClusterView before = view;
-        ClusterView next = cluster.olderPrograms().seenBy(node.id(), published);
+        ClusterView next = cluster.olderVersions().seenBy(node.id(), published);
         view = next;
         Topology now = next.topology();
         if (!now.equals(before.topology())) {
@@ -185,7 +185,7 @@ final class EffectRunner {
         }
         partsOf(message).forEach(part -> record(to, part));
         String known = peers == null ? SimNode.address(to, 0) : peers.get(to);
-        Message understood = cluster.olderPrograms().translate(node.id(), to, message);
+        Message understood = cluster.olderVersions().translate(node.id(), to, message);
         if (known == null || understood == null) {
             process.undeliverable(to, message);
         } else {

@@ -122,7 +122,7 @@ public final class NodeProcess {
     private final Map<Long, Consumer<KeyComparison>> comparisons = new HashMap<>();
     private boolean areBucketsWithheld;
     private long lastBucketRequest = 1;
-    private long reportedForces;
+    private long reportedFsyncs;
     private boolean ended;
 
     /** @param hasSeeds whether the configuration names addresses at which the node can find the cluster */
@@ -521,8 +521,8 @@ public final class NodeProcess {
             tickWhenDue(loop);
         } else {
             handle(loop, loop == CONTROL ? new ControlEvent.Tick() : new DataEvent.Tick());
-            if (loop == CONTROL && reportedForces != node.disk().forces()) {
-                reportedForces = node.disk().forces();
+            if (loop == CONTROL && reportedFsyncs != node.disk().fsyncs()) {
+                reportedFsyncs = node.disk().fsyncs();
                 post(new ControlEvent.LogAdvanced());
             }
         }

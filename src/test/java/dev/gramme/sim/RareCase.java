@@ -53,6 +53,6 @@ public enum RareCase {
     BULK_DELETE_CANCELLED,
     /** Members returned after their removal from the ring. */
     REMOVED_MEMBERS_RETURNED,
-    /** A node restarted with a newer program than others. */
+    /** A node restarted with a newer version than others. */
     NODE_UPGRADED
 }

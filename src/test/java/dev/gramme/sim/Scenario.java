@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * @param nodes smallest and largest number of nodes at the start
  * @param replicas N; 3 if it changes
  * @param faults the faults of every run
- * @param intervalMillis time between forces at durability {@code interval}; 0 for {@code sync}
+ * @param intervalMillis time between fsyncs at durability {@code interval}; 0 for {@code sync}
  * @param faultSeconds time until all faults are healed and the clients stop
  */
 public record Scenario(
@@ -105,9 +105,10 @@ public record Scenario(
     }
 
     /**
-     * Returns how long an acknowledged write may stay unforced: one interval, the force that is under way, and a stall.
+     * Returns how long an acknowledged write may stay unsynced: one interval, the fsync that is in progress, and a
+     * stall.
      */
-    long maxUnforcedNanos() {
+    long maxUnsyncedNanos() {
         return intervalMillis == 0 ? 0 : 2 * intervalMillis * Timeline.MILLI + Timeline.SECOND / 2;
     }
 

@@ -50,7 +50,7 @@ import dev.gramme.sim.engine.SimClock;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.faults.Fault;
-import dev.gramme.sim.faults.OlderPrograms;
+import dev.gramme.sim.faults.OlderVersions;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.History;
@@ -118,7 +118,7 @@ public final class SimCluster {
     private final MajoritiesAreServed strongMajorities = new MajoritiesAreServed(this);
     private final ItemUpdatesCountOnce itemUpdates = new ItemUpdatesCountOnce();
     private final @Nullable BulkDeleter bulkDeleter;
-    private final OlderPrograms olderPrograms;
+    private final OlderVersions olderVersions;
     private final BackupSchedule backups;
     private final CompleteBackupsHaveEverything completeBackups = new CompleteBackupsHaveEverything(this);
     private final SimSites sites;
@@ -139,7 +139,7 @@ public final class SimCluster {
         this.trace = trace;
         this.network = new SimNetwork(timeline, trace, random.fork("network"));
         this.limits = new Limits(scenario, random.fork("limits"));
-        this.history = new History(scenario.replicas(), scenario.maxUnforcedNanos());
+        this.history = new History(scenario.replicas(), scenario.maxUnsyncedNanos());
         Randomness shape = random.fork("shape");
         this.pool = new NodePool(this, shape);
         this.backups = new BackupSchedule(this);
@@ -149,10 +149,10 @@ public final class SimCluster {
         this.loops = shape.chance(0.4) ? 2 : 1;
         this.hintLimits = shape.chance(0.4) ? TIGHT_HINT_LIMITS : HintLimits.DEFAULT;
         Set<Fault> faults = scenario.faults();
-        this.olderPrograms = new OlderPrograms(
+        this.olderVersions = new OlderVersions(
                 scenario, pool.remaining().stream().map(SimNode::id).toList(), random.fork("older programs"));
         if (faults.contains(Fault.ROLLING_UPGRADE)) {
-            history.recordMixedPrograms();
+            history.recordMixedVersions();
         }
         this.purging = workload.equals(Workload.MANY_DELETES)
                 || workload.equals(Workload.STRONG)
@@ -356,8 +356,8 @@ public final class SimCluster {
         return rings;
     }
 
-    public OlderPrograms olderPrograms() {
-        return olderPrograms;
+    public OlderVersions olderVersions() {
+        return olderVersions;
     }
 
     /** Returns a numbered key of the clients. If the scenario has records, two of three lie beneath one of two keys. */

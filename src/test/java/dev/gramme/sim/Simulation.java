@@ -185,7 +185,7 @@ public final class Simulation {
 
     /** Nodes refuse this conflict policy until all members know it. */
     private void setUpLater(String bucket, ConflictPolicy policy) {
-        if (cluster.olderPrograms().allUnderstand(Formats.STRONG_BUCKETS)
+        if (cluster.olderVersions().allUnderstand(Formats.STRONG_BUCKETS)
                 && cluster.nodes().getFirst().isUp()) {
             setUpBucket(bucket, policy);
         } else {

@@ -121,7 +121,7 @@ public interface Tampering extends BackupTampering {
         return ActorsAfterCrash.NEW;
     }
 
-    default boolean acknowledgesBeforeForce() {
+    default boolean acknowledgesBeforeFsync() {
         return false;
     }
 

@@ -136,7 +136,7 @@ class CompactionTest {
     }
 
     @Test
-    void beside_busy_clients_a_file_shrinks_after_deletes_but_not_for_some_overwritten_values() throws IOException {
+    void with_busy_clients_a_file_shrinks_after_deletes_but_not_for_some_overwritten_values() throws IOException {
         Path file = directory.resolve("partitions/0001.mv");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             replaceFirst(storage, 8, Fixture.noise(1, 30_000));
@@ -339,8 +339,8 @@ class CompactionTest {
         Path file = directory.resolve(name);
         try (NodeStorage storage = NodeStorage.open(settings(directory), disk)) {
             Fixture.mergeManually(storage);
-            disk.forcing =
-                    forced -> forced.equals(file.getFileName() + ".new") ? new IOException("Input/output error") : null;
+            disk.fsyncing = fsynced ->
+                    fsynced.equals(file.getFileName() + ".new") ? new IOException("Input/output error") : null;
             for (int bytes : List.of(300_000, 300_001, 10)) {
                 VersionSet value = state(1, Fixture.noise(bytes, bytes));
                 persistNow(storage, set(1, value), new Mutation.SetHint(partition(1), key(1), OTHER, value));

@@ -228,9 +228,9 @@ class CrashTest {
         }
     }
 
-    /** With durability by intervals, the first frames of a log segment wait together for one force. */
+    /** With durability by intervals, the first frames of a log segment wait together for one fsync. */
     @Test
-    void a_log_segment_whose_header_was_never_forced_is_no_damage() throws IOException {
+    void a_log_segment_whose_header_was_never_fsynced_is_no_damage() throws IOException {
         Path directory = temporary.resolve("interval");
         FaultyDisk disk = new FaultyDisk();
         NodeStorage storage = NodeStorage.open(settings(directory).withDurability(Durability.INTERVAL, 60_000), disk);

@@ -31,7 +31,7 @@ class ForgedFrameTest {
     private static final int CARRIER = 2;
     /**
      * A frame number that the test's log never reaches. Forged frames with it seem to be later ones, and claim that
-     * everything before them was forced.
+     * everything before them was fsynced.
      */
     private static final long LATER = 1L << 20;
 
@@ -91,7 +91,7 @@ class ForgedFrameTest {
         for (int counter = 1; counter <= 5; counter++) {
             persistNow(storage, set(VICTIM, state(counter, "of another node")));
         }
-        // The next segment begins with a late frame, which says that those before it were forced.
+        // The next segment begins with a late frame, which says that those before it were fsynced.
         assertTrue(storage.checkpoint());
         persistNow(storage, set(VICTIM, state(6, "of another node")));
         int written = (int) storage.status().logBytes();

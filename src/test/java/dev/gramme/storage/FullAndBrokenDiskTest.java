@@ -91,13 +91,13 @@ class FullAndBrokenDiskTest {
     }
 
     @Test
-    void after_a_failed_force_nothing_is_acknowledged_any_more() {
+    void after_a_failed_fsync_nothing_is_acknowledged_any_more() {
         FaultyDisk disk = new FaultyDisk();
         NodeStorage storage = NodeStorage.open(settings(directory), disk);
         assertEquals(Outcome.DURABLE, persistNow(storage, set(1, state(1, "kept"))));
-        disk.forceFails = true;
+        disk.fsyncFails = true;
         assertEquals(Outcome.BROKEN, persistNow(storage, set(2, state(2, "unknown"))));
-        disk.forceFails = false;
+        disk.fsyncFails = false;
         assertEquals(Outcome.BROKEN, persistNow(storage, set(3, state(3, "never"))));
         assertFalse(storage.store().isWritable());
         assertTrue(
@@ -113,7 +113,7 @@ class FullAndBrokenDiskTest {
     }
 
     @Test
-    void a_failed_force_of_a_partition_file_breaks_the_node_and_keeps_the_log() {
+    void a_failed_fsync_of_a_partition_file_breaks_the_node_and_keeps_the_log() {
         FaultyDisk disk = new FaultyDisk();
         NodeStorage storage = NodeStorage.open(settings(directory), disk);
         for (int i = 1; i <= 40; i++) {
@@ -136,10 +136,10 @@ class FullAndBrokenDiskTest {
     }
 
     /**
-     * On a network file system, or on a thin volume, a write succeeds, and only the force says that there is no room.
+     * On a network file system, or on a thin volume, a write succeeds, and only the fsync says that there is no room.
      */
     @Test
-    void after_a_force_that_found_no_room_no_checkpoint_relies_on_what_the_file_seems_to_hold() throws IOException {
+    void after_an_fsync_that_found_no_room_no_checkpoint_relies_on_what_the_file_seems_to_hold() throws IOException {
         PowerFailureDisk disk = new PowerFailureDisk(1);
         // Large segments: only this test runs checkpoints.
         StorageSettings settings = Fixture.segments(settings(directory), 16 << 20, 8 << 20);
@@ -147,9 +147,9 @@ class FullAndBrokenDiskTest {
         for (int i = 1; i <= 100; i++) {
             assertEquals(Outcome.DURABLE, persistNow(storage, set(i, state(i, "x".repeat(200)))));
         }
-        disk.forcing = file -> new IOException("No space left on device");
+        disk.fsyncing = file -> new IOException("No space left on device");
         assertFalse(storage.checkpoint());
-        disk.forcing = file -> null;
+        disk.fsyncing = file -> null;
         assertTrue(storage.checkpoint());
         storage.crash();
         disk.failPower(directory);

@@ -23,7 +23,7 @@ import java.util.concurrent.Semaphore;
  *
  * <p>With files in memory and a heap of 1 GiB (commit 6754ff02): 2.2 ms alone, 4.1 ms among ten million other keys, and
  * 4.9 ms while the newest of these wait in memory for a checkpoint (2.9 alone). The index behind listings changes the
- * processor time of an overwrite by 0.9% (-5.1% to 9.1%; {@code PairMeasurement}, 10 pairs of blocks of 2,500 puts).
+ * CPU time of an overwrite by 0.9% (-5.1% to 9.1%; {@code PairMeasurement}, 10 pairs of blocks of 2,500 puts).
  */
 public final class ListingBench {
     private static final int PARTITIONS = 256;

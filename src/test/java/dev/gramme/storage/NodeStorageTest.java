@@ -365,7 +365,7 @@ class NodeStorageTest {
     }
 
     @Test
-    void with_interval_durability_the_log_is_forced_soon() throws Exception {
+    void with_interval_durability_the_log_is_fsynced_soon() throws Exception {
         NodeStorage storage = NodeStorage.open(settings(directory).withDurability(Durability.INTERVAL, 5));
         persistNow(storage, set(1, state(1, "a")));
         org.awaitility.Awaitility.await().until(() -> storage.status().logForces() >= 1);

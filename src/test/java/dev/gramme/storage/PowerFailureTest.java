@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the storage on a disk that loses, tears and reorders what was not forced, and fails its power again and again.
- * After each failure everything that was forced is there, the rest is a state that could have been, and nothing is
+ * Runs the storage on a disk that loses, tears and reorders what was not fsynced, and fails its power again and again.
+ * After each failure everything that was fsynced is there, the rest is a state that could have been, and nothing is
  * reported as damaged. More runs: {@code -Dstorage.powerFailures=1000}, from the seed {@code
  * -Dgramme.test.firstPowerFailure}.
  */
@@ -61,7 +61,7 @@ class PowerFailureTest {
         PARTIAL_CHECKPOINT(50),
         COMPACTION(20),
         FULL_DISK(10),
-        FAILED_FORCE(20);
+        FAILED_FSYNC(20);
 
         private final int weight;
 
@@ -88,7 +88,7 @@ class PowerFailureTest {
     private boolean hasReadDigestPage;
 
     @Test
-    void a_power_failure_loses_nothing_that_was_forced() throws IOException {
+    void a_power_failure_loses_nothing_that_was_fsynced() throws IOException {
         for (int seed = FIRST; seed < FIRST + RUNS; seed++) {
             assertEquals(List.of(), new Run(seed, false).run(), "seed " + seed);
         }
@@ -98,7 +98,7 @@ class PowerFailureTest {
 
     /** Otherwise the test above would prove nothing. */
     @Test
-    void a_disk_that_does_not_force_what_it_says_is_found_out() throws IOException {
+    void a_disk_that_does_not_fsync_what_it_says_is_found_out() throws IOException {
         boolean isFound = false;
         for (int seed = 1; !isFound && seed < 100; seed++) {
             isFound = !new Run(seed, true).run().isEmpty();
@@ -133,7 +133,7 @@ class PowerFailureTest {
             Fixture.createComplete(directory);
             states.wrote("k1", Fixture.state(1, "one"), true);
             states.wrote("k2", Fixture.state(2, "two"), true);
-            states.forced();
+            states.fsynced();
         }
 
         /** Returns what is wrong. */
@@ -186,12 +186,12 @@ class PowerFailureTest {
                 }
                 case PARTIAL_CHECKPOINT -> {
                     if (Fixture.partialCheckpoint(storage)) {
-                        states.forced();
+                        states.fsynced();
                     }
                 }
                 case COMPACTION -> compact();
                 case FULL_DISK -> disk.free.updateAndGet(bytes -> bytes == 0 ? Long.MAX_VALUE : 0);
-                case FAILED_FORCE -> failNextForce();
+                case FAILED_FSYNC -> failNextFsync();
             }
         }
 
@@ -232,7 +232,7 @@ class PowerFailureTest {
             long fence = storage.store().promisedFence(partition).value() + 1;
             if (persistNow(storage, new Mutation.PromiseFence(partition, PurgeFence.of(fence))) == Outcome.DURABLE) {
                 promisedFences[partition] = fence;
-                states.forced();
+                states.fsynced();
             }
         }
 
@@ -246,7 +246,7 @@ class PowerFailureTest {
                 }
             }
             if (outcome == Outcome.DURABLE && isSync) {
-                states.forced();
+                states.fsynced();
             }
         }
 
@@ -254,7 +254,7 @@ class PowerFailureTest {
             Outcome outcome = persistNow(storage, mutation);
             states.wrote(name, state, outcome == Outcome.DURABLE);
             if (outcome == Outcome.DURABLE && (isSync || Mutation.mustBeForced(List.of(mutation)))) {
-                states.forced();
+                states.fsynced();
             }
             return outcome == Outcome.DURABLE;
         }
@@ -267,11 +267,11 @@ class PowerFailureTest {
             }
         }
 
-        private void failNextForce() {
+        private void failNextFsync() {
             String suffix = random.nextInt(3) == 0 ? ".log" : ".mv";
             String message = random.nextBoolean() ? "No space left on device" : "Input/output error";
             hasFailed.set(false);
-            disk.forcing =
+            disk.fsyncing =
                     name -> name.endsWith(suffix) && !hasFailed.getAndSet(true) ? new IOException(message) : null;
         }
 
@@ -284,7 +284,7 @@ class PowerFailureTest {
             }
             disk.left.set(Long.MAX_VALUE);
             disk.free.set(Long.MAX_VALUE);
-            disk.forcing = name -> null;
+            disk.fsyncing = name -> null;
             // Otherwise only the process was killed, and the system still has what it wrote.
             if (random.nextInt(4) > 0) {
                 disk.failPower(settings.directory());

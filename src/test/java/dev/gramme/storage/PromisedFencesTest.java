@@ -78,14 +78,14 @@ class PromisedFencesTest {
     }
 
     @Test
-    void a_promise_is_forced_whatever_durability_is_configured() {
+    void a_promise_is_fsynced_whatever_durability_is_configured() {
         NodeStorage storage = NodeStorage.open(settings(directory).withDurability(Durability.INTERVAL, 3_600_000));
         persistNow(storage, set(1, state(1, "v")));
-        long forces = storage.status().logForces();
+        long fsyncs = storage.status().logForces();
 
         promise(storage, PurgeFence.of(7));
 
-        assertEquals(forces + 1, storage.status().logForces());
+        assertEquals(fsyncs + 1, storage.status().logForces());
         storage.crash();
     }
 

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * Measures the storage alone. To be run by hand:
- * {@code StorageBench <empty directory> [keys of 1 KiB for the large directory]}. Each writer has one write under way,
+ * {@code StorageBench <empty directory> [keys of 1 KiB for the large directory]}. Each writer has one write in flight,
  * as a client would; a write takes from {@code persist} to its callback.
  */
 final class StorageBench {
@@ -61,7 +61,7 @@ final class StorageBench {
             AtomicLongArray nanos = new AtomicLongArray(total);
             AtomicInteger next = new AtomicInteger();
             CountDownLatch done = new CountDownLatch(total);
-            long forces = storage.status().logForces();
+            long fsyncs = storage.status().logForces();
             long start = System.nanoTime();
             Semaphore room = new Semaphore(writers);
             Random random = new Random(1);
@@ -82,12 +82,12 @@ final class StorageBench {
             Arrays.setAll(sorted, nanos::get);
             Arrays.sort(sorted);
             System.out.printf(
-                    "%d writers: %.0f durable/s, p50 %d us, p99 %d us, %.1f writes a force%n",
+                    "%d writers: %.0f durable/s, p50 %d us, p99 %d us, %.1f writes per fsync%n",
                     writers,
                     total / seconds,
                     sorted[total / 2] / 1000,
                     sorted[total * 99 / 100] / 1000,
-                    (double) total / (storage.status().logForces() - forces));
+                    (double) total / (storage.status().logForces() - fsyncs));
         }
     }
 

@@ -195,7 +195,7 @@ class StoredMerkleTreesTest {
         persistNow(storage, set(1, state(1, "one")), set(9, state(2, "nine")));
         build(storage.merkleTrees(), 1);
         long root = storage.merkleTrees().root(1);
-        disk.forceFails = true;
+        disk.fsyncFails = true;
         assertEquals(Outcome.BROKEN, persistNow(storage, new Mutation.DropPartition(1)));
         build(storage.merkleTrees(), 1);
         assertEquals(root, storage.merkleTrees().root(1));

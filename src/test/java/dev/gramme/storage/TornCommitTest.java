@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The power fails while a checkpoint writes a file, before it has forced it. Then any of the blocks that were written
+ * The power fails while a checkpoint writes a file, before it has fsynced it. Then any of the blocks that were written
  * may be on the disk, and any may be missing. Everything was acknowledged, and is in the file as the last checkpoint
  * left it, or in the log. So nothing may be lost.
  */
@@ -56,7 +56,7 @@ class TornCommitTest {
     }
 
     @Test
-    void a_power_failure_before_a_partition_file_is_forced_loses_nothing() throws IOException {
+    void a_power_failure_before_a_partition_file_is_fsynced_loses_nothing() throws IOException {
         List<String> losses = tear(
                 "partitions/0001.mv",
                 (i, state) -> set(number(i), state),
@@ -65,7 +65,7 @@ class TornCommitTest {
     }
 
     @Test
-    void a_power_failure_before_the_file_of_hints_is_forced_loses_nothing() throws IOException {
+    void a_power_failure_before_the_file_of_hints_is_fsynced_loses_nothing() throws IOException {
         List<String> losses = tear(
                 "hints.mv",
                 TornCommitTest::hint,
@@ -111,7 +111,7 @@ class TornCommitTest {
             persistNow(storage, write.of(i, before(i)));
         }
         assertTrue(storage.checkpoint());
-        byte[] forced = Files.readAllBytes(original.resolve(name));
+        byte[] fsynced = Files.readAllBytes(original.resolve(name));
         // This rewrites most pages, with the other records on them.
         for (int i = 0; i < KEYS; i += CHANGED_EVERY) {
             persistNow(storage, write.of(i, after(i)));
@@ -124,8 +124,8 @@ class TornCommitTest {
         List<String> losses = new ArrayList<>();
         for (int from = 0; from < written.length; from += BLOCK) {
             byte[] block = new byte[BLOCK];
-            if (from < forced.length) {
-                System.arraycopy(forced, from, block, 0, BLOCK);
+            if (from < fsynced.length) {
+                System.arraycopy(fsynced, from, block, 0, BLOCK);
             }
             if (!Arrays.equals(block, Arrays.copyOfRange(written, from, from + BLOCK))) {
                 byte[] torn = written.clone();

@@ -15,34 +15,34 @@ final class WrittenStates {
 
     private final Map<String, List<Write>> writes = new TreeMap<>();
     private long last;
-    /** The number of the last write that is certainly forced, and all before it. */
-    private long forced;
+    /** The number of the last write that is certainly fsynced, and all before it. */
+    private long fsynced;
 
     void wrote(String key, VersionSet state, boolean isLogged) {
         writes.computeIfAbsent(key, k -> new ArrayList<>()).add(new Write(++last, state, isLogged));
     }
 
-    /** Everything that the log has is forced. */
-    void forced() {
-        forced = last;
+    /** Everything that the log has is fsynced. */
+    void fsynced() {
+        fsynced = last;
     }
 
-    /** Everything is forced, even what the log refused. */
+    /** Everything is fsynced, even what the log refused. */
     void stored() {
-        forced();
+        fsynced();
         writes.values().forEach(all -> all.replaceAll(write -> new Write(write.number, write.state, true)));
     }
 
     /**
      * Judges what a failure has left, and goes on from there.
      *
-     * @return a sentence for each key whose state can't be: a later one was forced, or came before something else that
+     * @return a sentence for each key whose state can't be: a later one was fsynced, or came before something else that
      *     is there
      */
     List<String> check(Function<String, VersionSet> read) {
         Map<String, VersionSet> found = new HashMap<>();
         writes.keySet().forEach(key -> found.put(key, read.apply(key)));
-        long reached = forced;
+        long reached = fsynced;
         for (Map.Entry<String, List<Write>> key : writes.entrySet()) {
             for (Write write : key.getValue()) {
                 boolean isThere = !write.state.isEmpty() && write.state.equals(found.get(key.getKey()));
@@ -53,7 +53,8 @@ final class WrittenStates {
         for (Map.Entry<String, List<Write>> key : writes.entrySet()) {
             VersionSet state = found.get(key.getKey());
             if (!isPossible(key.getValue(), state, reached)) {
-                wrong.add(key.getKey() + " is " + state.context() + "; up to " + forced + " was forced, and " + reached
+                wrong.add(key.getKey() + " is " + state.context() + "; up to " + fsynced + " was fsynced, and "
+                        + reached
                         + " is there, of "
                         + key.getValue().stream()
                                 .map(write ->
@@ -63,7 +64,7 @@ final class WrittenStates {
         }
         writes.clear();
         found.forEach((key, state) -> wrote(key, state, true));
-        forced();
+        fsynced();
         return wrong;
     }
 

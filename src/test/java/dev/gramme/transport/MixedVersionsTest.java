@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node with this program works beside one with a later version, which sends messages of this format and of a newer
+ * A node with this version works with one with a later version, which sends messages of this format and of a newer
  * one.
  */
 class MixedVersionsTest {

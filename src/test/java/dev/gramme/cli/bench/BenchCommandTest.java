@@ -89,7 +89,7 @@ class BenchCommandTest {
 
     @Test
     void an_open_loop_measures_every_request_that_waited_for_a_stalled_server() {
-        // Only one request may be under way, and each takes 20 ms. So of the 100 requests that are due in one second 50
+        // Only one request may be in flight, and each takes 20 ms. So of the 100 requests that are due in one second 50
         // are answered within it, and the last one waits for about another second. A closed loop, or a clock that
         // starts when a request is sent, would measure 20 ms for all of them.
         node.answering(asked -> {

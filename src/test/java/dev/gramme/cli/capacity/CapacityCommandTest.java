@@ -13,7 +13,7 @@ import picocli.CommandLine;
 
 class CapacityCommandTest {
     @Test
-    void the_table_has_what_clients_felt_beside_each_result() {
+    void the_table_has_what_clients_felt_next_to_each_result() {
         Row load = new Row("load", 12_345.6, "keys/s", 16.2, 8_100L);
         Row restart = new Row("restart", 2.54, "s", 2.54, null);
         assertThat(CapacityCommand.text(new CapacityReport(200_000, 100, List.of(load, restart))))

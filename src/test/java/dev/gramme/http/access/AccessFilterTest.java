@@ -80,7 +80,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void every_route_asks_for_the_right_that_it_declares() throws IOException {
+    void every_route_asks_for_the_permission_that_it_declares() throws IOException {
         for (Permission right : Permission.values()) {
             add(right.text(), right, Grant.ALL);
         }
@@ -100,13 +100,13 @@ class AccessFilterTest {
                             || need.permission == right
                             || need.permission == Permission.METRICS && right == Permission.ADMIN;
                     // A renewal tells whether there is a value, and a delete of many keys how many there were. So they
-                    // need two rights.
+                    // need two permissions.
                     boolean isBulkDelete = need.permission == Permission.WRITE
                             && each.getKey().equals("DELETE")
                             && !path.contains("/key");
                     int expected = allowed && !each.getKey().equals("PATCH") && !isBulkDelete ? 200 : 403;
                     int status = ask(each.getKey(), path, right.text()).status();
-                    assertEquals(expected, status, what + " with the right " + right);
+                    assertEquals(expected, status, what + " with the permission " + right);
                 }
             }
         }
@@ -187,7 +187,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void a_missing_right_is_a_403_that_names_it() throws IOException {
+    void a_missing_permission_is_a_403_that_names_it() throws IOException {
         add("app", Permission.READ, "carts", "team-*");
         assertEquals(200, ask("GET", "/v1/kv/team-a/k", "app").status());
         assertRefused("lacks the permission read for the bucket users", ask("GET", "/v1/kv/users/k", "app"));
@@ -207,7 +207,7 @@ class AccessFilterTest {
     }
 
     @Test
-    void another_spelling_of_a_path_needs_the_same_right() throws IOException {
+    void another_spelling_of_a_path_needs_the_same_permission() throws IOException {
         add("app", Permission.READ, "carts");
         for (String path : List.of(
                 "/v1/kv/%75sers/k",

@@ -123,7 +123,7 @@ class ClientCertificatesTest {
     }
 
     @Test
-    void a_certificate_gives_the_rights_of_the_key_that_was_made_for_it() throws Exception {
+    void a_certificate_gives_the_permissions_of_the_key_that_was_made_for_it() throws Exception {
         HttpClient shop = client(OURS.issueForClient("shop", DAY));
         assertThat(ask(shop, "/v1/kv/carts/k").statusCode()).isEqualTo(200);
         assertThat(ask(shop, "/v1/kv/users/k").body()).contains("the key shop lacks the permission read");

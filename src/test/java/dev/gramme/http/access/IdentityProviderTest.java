@@ -26,7 +26,7 @@ import org.jose4j.jwt.JwtClaims;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients with tokens of an identity provider, whose roles have the rights of the keys named after them. */
+/** Clients with tokens of an identity provider, whose roles have the permissions of the keys named after them. */
 class IdentityProviderTest {
     private static final Consumer<JwtClaims> AS_IT_IS = claims -> {};
 
@@ -73,7 +73,7 @@ class IdentityProviderTest {
     }
 
     @Test
-    void a_token_has_the_rights_of_all_its_roles() throws IOException {
+    void a_token_has_the_permissions_of_all_its_roles() throws IOException {
         String token = provider.token(withRoles("cashier", "auditor", "unknown"));
         assertEquals(200, statusOfRead(token));
         assertEquals(200, ask("PUT", "/v1/kv/reports/k", token).status());
@@ -83,7 +83,7 @@ class IdentityProviderTest {
     }
 
     @Test
-    void a_role_loses_its_rights_with_its_key() {
+    void a_role_loses_its_permissions_with_its_key() {
         String token = provider.token(withRoles("cashier"));
         assertEquals(200, statusOfRead(token));
         table = table.without(key -> key.name().equals("role.cashier"));

@@ -56,15 +56,15 @@ class ReleasedApplicationTest {
     /** A new release fails to compile here until it has its programs. */
     private static List<String> programs(Release release) {
         return switch (release) {
-            case FIRST, SECOND, THIRD -> List.of();
-            case FOURTH -> List.of("ProgramOfVersion04");
-            case FIFTH -> List.of("ProgramOfVersion04", "ProgramOfVersion05", "MappingOfVersion05", "TimesOfVersion05");
-            case SIXTH -> List.of("ProgramOfVersion04", "ProgramOfVersion05", "TimesOfVersion05", "ProgramOfVersion06");
+            case V0_1, V0_2, V0_3 -> List.of();
+            case V0_4 -> List.of("ProgramOfVersion04");
+            case V0_5 -> List.of("ProgramOfVersion04", "ProgramOfVersion05", "MappingOfVersion05", "TimesOfVersion05");
+            case V0_6 -> List.of("ProgramOfVersion04", "ProgramOfVersion05", "TimesOfVersion05", "ProgramOfVersion06");
         };
     }
 
     @ParameterizedTest
-    @EnumSource(from = "FOURTH")
+    @EnumSource(from = "V0_4")
     void the_same_class_files_see_the_same_with_both_clients(Release release) throws Exception {
         Path releasedJar =
                 release.unpack("program", directory.resolve("release")).resolve("app/gramme.jar");

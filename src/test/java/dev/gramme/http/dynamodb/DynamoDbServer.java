@@ -140,7 +140,9 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
         return this;
     }
 
-    /** Secures the cluster. The server's own clients then sign with the key {@code owner}, which has all rights. */
+    /**
+     * Secures the cluster. The server's own clients then sign with the key {@code owner}, which has all permissions.
+     */
     DynamoDbServer withAccessKeys() {
         asksForKeys = true;
         return this;

@@ -90,16 +90,16 @@ class OpenApiTest {
         String values = "get /v1/kv/\\S+ with query values has the types \\[boolean]";
         String bucket = "(schema Bucket|\\w+ /v1/buckets/\\{bucket} .*json)\\.";
         return switch (release) {
-            case FIRST ->
+            case V0_1 ->
                 Set.of(
                         quorum,
                         "put /v1/buckets/\\{bucket} takes JSON that is #/components/schemas/Bucket",
                         bucket + "(n|r|w|ttlSeconds) has the types \\[integer]",
                         bucket + "(conflictPolicy|ttlSeconds) defaults to .*",
                         ".* (application/octet-stream|multipart/mixed|\\*/\\*) (is|has) .*");
-            case SECOND -> Set.of(quorum, values, "patch /v1/kv/\\{bucket}/\\{key} is called renew");
-            case THIRD -> Set.of(quorum, values);
-            case FOURTH, FIFTH, SIXTH -> Set.of();
+            case V0_2 -> Set.of(quorum, values, "patch /v1/kv/\\{bucket}/\\{key} is called renew");
+            case V0_3 -> Set.of(quorum, values);
+            case V0_4, V0_5, V0_6 -> Set.of();
         };
     }
 

@@ -185,7 +185,7 @@ class RingChangeTest {
     }
 
     @Test
-    void a_change_under_way_shows_each_members_progress_and_what_it_waits_for() {
+    void a_change_in_progress_shows_each_members_progress_and_what_it_waits_for() {
         Ring grown = Growth.ring(node.ring());
         Growth.start(node.ring());
 

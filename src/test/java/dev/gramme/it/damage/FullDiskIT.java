@@ -206,7 +206,7 @@ class FullDiskIT {
                 .as("%d values of 512 KiB were accepted", acknowledged.size())
                 .isEqualTo(ENOUGH_REFUSALS);
         assertThat(acknowledged).isNotEmpty();
-        // There is only one writer, so each time that the disk fills at most one write is under way.
+        // There is only one writer, so each time that the disk fills at most one write is in flight.
         assertThat(indeterminate)
                 .as("%d writes were accepted", acknowledged.size())
                 .hasSizeLessThanOrEqualTo(5);

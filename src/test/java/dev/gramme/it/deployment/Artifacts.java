@@ -1,6 +1,6 @@
 package dev.gramme.it.deployment;
 
-import dev.gramme.it.harness.ReleasedProgram;
+import dev.gramme.it.harness.ReleasedBuild;
 import dev.gramme.project.released.Release;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -37,9 +37,9 @@ final class Artifacts {
         Path released = ROOT.resolve("released");
         once("released", () -> {
             Host.HERE.run("rm -rf '" + released + "'");
-            Release.SIXTH.unpack("deployment", released);
+            Release.V0_6.unpack("deployment", released);
             try {
-                ReleasedProgram.unpack(Release.SIXTH, released.resolve("target/quarkus-app"));
+                ReleasedBuild.unpack(Release.V0_6, released.resolve("target/quarkus-app"));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

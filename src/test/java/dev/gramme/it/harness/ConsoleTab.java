@@ -88,7 +88,7 @@ public final class ConsoleTab implements AutoCloseable {
         driver.get("about:blank");
     }
 
-    /** Empties the browser's cache, and makes room to record the files of a page beside its many requests. */
+    /** Empties the browser's cache, and makes room to record the files of a page as well as its many requests. */
     public void forgetFiles() {
         driver.executeCdpCommand("Network.clearBrowserCache", Map.of());
         runInEachPage("performance.setResourceTimingBufferSize(10000)");

@@ -49,7 +49,7 @@ public final class Load implements AutoCloseable {
 
     /**
      * @param query the query of each request, such as {@code ?quorum=strict}
-     * @param clients the number of clients, each with at most one request under way
+     * @param clients the number of clients, each with at most one request in flight
      * @param perSecond the rate of all clients together
      */
     public static Load start(TestCluster cluster, String query, int clients, int perSecond, String period) {

@@ -88,7 +88,7 @@ public final class Operator {
         return nodes;
     }
 
-    /** Waits until all nodes use the same ring of this version and no change is under way. */
+    /** Waits until all nodes use the same ring of this version and no change is in progress. */
     public static void awaitSettled(List<TestNode> nodes, long version) {
         Awaitility.await("ring " + version + " is settled")
                 .atMost(TIMEOUT)
@@ -99,7 +99,7 @@ public final class Operator {
                         JsonNode status = status(node);
                         assertThat(status.path("change").isNull()
                                         || status.path("change").isMissingNode())
-                                .as("a change is under way: %s", status.toPrettyString())
+                                .as("a change is in progress: %s", status.toPrettyString())
                                 .isTrue();
                         rings.add(status.path("ring").path("version").asLong() + " "
                                 + status.path("ring").path("hash").asText());

@@ -24,7 +24,7 @@ public final class Program {
      * <ul>
      *   <li>The code cache has the size that both compilers would get. With C1 alone it would be so small that new
      *       code, as in a change of the ring, causes a full collection of 0.4 s, in which the node does not answer.
-     *   <li>The serial collector needs the least processor time. The launcher uses another one.
+     *   <li>The serial collector needs the least CPU time. The launcher uses another one.
      *   <li>Without {@code UsePerfData} the JVM maps no statistics file, whose disk could delay collections.
      *   <li>With a larger initial metaspace the JVM avoids two full collections at its start.
      *   <li>Objects that survive two collections are not copied again.

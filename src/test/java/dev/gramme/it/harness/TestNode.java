@@ -104,7 +104,7 @@ public final class TestNode implements AutoCloseable {
     }
 
     /** Returns the command that runs another command of the program on the node's host, with the node's own address. */
-    public List<String> commandBeside(String... arguments) {
+    public List<String> commandOnHost(String... arguments) {
         List<String> command = new ArrayList<>(place.prefix());
         command.addAll(Program.command(arguments));
         command.addAll(List.of("--url", "http://127.0.0.1:" + place.http().replaceFirst(".*:", "")));
@@ -195,8 +195,8 @@ public final class TestNode implements AutoCloseable {
         }
     }
 
-    /** Returns the processor time that the process has used. */
-    public Duration processorTime() {
+    /** Returns the CPU time that the process has used. */
+    public Duration cpuTime() {
         return startedProcess().info().totalCpuDuration().orElseThrow();
     }
 

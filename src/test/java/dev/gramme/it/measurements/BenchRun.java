@@ -16,7 +16,7 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramLogReader;
 import org.awaitility.Awaitility;
 
-/** Runs {@code gramme bench} in a process beside a test, and splits its latency log into the periods of the test. */
+/** Runs {@code gramme bench} in a process during a test, and splits its latency log into the periods of the test. */
 final class BenchRun implements AutoCloseable {
     private static final long HIGHEST_NANOS = 3_600_000_000_000L;
     private static final double NANOS_PER_MILLI = 1e6;

@@ -144,9 +144,9 @@ class ChangesMeasurement {
     }
 
     private double percentOfCore(int seconds) throws InterruptedException {
-        Duration before = cluster.node(1).processorTime();
+        Duration before = cluster.node(1).cpuTime();
         Thread.sleep(Duration.ofSeconds(seconds));
-        return cluster.node(1).processorTime().minus(before).toMillis() / 10.0 / seconds;
+        return cluster.node(1).cpuTime().minus(before).toMillis() / 10.0 / seconds;
     }
 
     /** Asks for server-sent events, and takes only the status. */
@@ -197,7 +197,7 @@ class ChangesMeasurement {
 
     private long cpuNanos() {
         return cluster.nodes().stream()
-                .mapToLong(node -> node.processorTime().toNanos())
+                .mapToLong(node -> node.cpuTime().toNanos())
                 .sum();
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares {@code gramme import} with single puts of new keys. Each round has one import, and one period of single puts
- * with each number of requests under way, so that other load on the machine affects all alike. The client of both runs
+ * with each number of requests in flight, so that other load on the machine affects all alike. The client of both runs
  * in the test's process.
  *
  * <p>Start it by hand, after {@code mvn package -DskipTests}:

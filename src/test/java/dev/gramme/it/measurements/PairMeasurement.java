@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Compares the throughput of two builds. A cluster of this build and one of another run side by side and take puts in
  * turn. Each pair consists of one block of puts for either cluster, and the first one alternates, so that other load on
- * the machine affects both alike. The processor time counts only the processes of the cluster, not the client or the
+ * the machine affects both alike. The CPU time counts only the processes of the cluster, not the client or the
  * idle cluster.
  *
  * <p>Start it by hand, after {@code mvn package -DskipTests} in both builds:
@@ -133,16 +133,16 @@ class PairMeasurement {
 
     private Block block(HttpClient http, TestCluster cluster) throws InterruptedException {
         int[] numbers = random.ints(PUTS, 0, KEYS).toArray();
-        Duration processorTime = processorTime(cluster);
+        Duration cpuTime = cpuTime(cluster);
         long start = System.nanoTime();
         assertThat(failedPuts(http, cluster, numbers)).as("puts that failed").isZero();
         return new Block(
                 (System.nanoTime() - start) / 1e9,
-                processorTime(cluster).minus(processorTime).toNanos() / 1e9);
+                cpuTime(cluster).minus(cpuTime).toNanos() / 1e9);
     }
 
-    private static Duration processorTime(TestCluster cluster) {
-        return cluster.nodes().stream().map(TestNode::processorTime).reduce(Duration.ZERO, Duration::plus);
+    private static Duration cpuTime(TestCluster cluster) {
+        return cluster.nodes().stream().map(TestNode::cpuTime).reduce(Duration.ZERO, Duration::plus);
     }
 
     private int failedPuts(HttpClient http, TestCluster cluster, int[] numbers) throws InterruptedException {
@@ -180,15 +180,15 @@ class PairMeasurement {
 
     private static String table(List<Block> ours, List<Block> theirs) {
         double[] throughput = new double[PAIRS];
-        double[] processorTime = new double[PAIRS];
+        double[] cpuTime = new double[PAIRS];
         for (int i = 0; i < PAIRS; i++) {
             throughput[i] = theirs.get(i).seconds() / ours.get(i).seconds() - 1;
-            processorTime[i] = ours.get(i).coreSeconds() / theirs.get(i).coreSeconds() - 1;
+            cpuTime[i] = ours.get(i).coreSeconds() / theirs.get(i).coreSeconds() - 1;
         }
         return String.format(
                 Locale.ROOT,
                 "%d nodes, %,d keys, values of %d bytes, %d clients; %d pairs of blocks of %,d puts%n%n| build |"
-                        + " puts/s | us of processor time per put |%n|---|---|---|%n%s%s| this build compared with the"
+                        + " puts/s | us of CPU time per put |%n|---|---|---|%n%s%s| this build compared with the"
                         + " other | %s | %s |%n",
                 NODES,
                 KEYS,
@@ -199,7 +199,7 @@ class PairMeasurement {
                 row("this build", ours),
                 row("the other build", theirs),
                 Medians.percent(throughput),
-                Medians.percent(processorTime));
+                Medians.percent(cpuTime));
     }
 
     private static String row(String name, List<Block> blocks) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The cost of a raw copy of a directory, with each file read, written and forced to the disk. No rebuild of the same
+ * The cost of a raw copy of a directory, with each file read, written and fsynced. No rebuild of the same
  * files on this disk can be faster.
  *
  * @param bytes the size of all files

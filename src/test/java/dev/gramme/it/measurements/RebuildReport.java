@@ -27,7 +27,7 @@ final class RebuildReport {
     void files(RawCopy copied) {
         copySeconds = seconds(copied.took());
         row(
-                "files of the wiped node, and the time of a raw copy, forced to the disk",
+                "files of the wiped node, and the time of a raw copy with fsync",
                 "%.1f MB in %.1f s",
                 copied.bytes() / MEGABYTE,
                 copySeconds);

@@ -150,7 +150,7 @@ record ProcessFaults(Stage stage, Clients clients) {
         node.resume();
     }
 
-    /** The node does nothing most of the time, as if others had taken its processor. */
+    /** The node does nothing most of the time, as if others had taken its CPU. */
     private void stutter() {
         TestNode node = stage.anyNode();
         for (int i = 0; i < 30; i++) {

@@ -7,7 +7,7 @@ import dev.gramme.it.harness.Figures;
 import dev.gramme.it.harness.Namespaces;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
-import dev.gramme.it.harness.ReleasedProgram;
+import dev.gramme.it.harness.ReleasedBuild;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.torture.history.Circumstances;
@@ -96,7 +96,7 @@ class TortureIT {
         }
         Files.writeString(keyFile(), CLUSTER_KEY);
         Program.Build first = IS_UPGRADED
-                ? ReleasedProgram.unpack(Release.beforeThisBuild().getLast(), directory.resolve("released"))
+                ? ReleasedBuild.unpack(Release.beforeThisBuild().getLast(), directory.resolve("released"))
                 : Program.own();
         String[] flags = {
             "--partitions",

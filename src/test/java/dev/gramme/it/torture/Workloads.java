@@ -64,7 +64,7 @@ final class Workloads implements AutoCloseable {
         return all;
     }
 
-    /** Begins no more steps, and waits for those under way. */
+    /** Begins no more steps, and waits for those in progress. */
     @Override
     public void close() {
         timer.close();

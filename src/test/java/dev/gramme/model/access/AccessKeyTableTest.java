@@ -15,7 +15,7 @@ class AccessKeyTableTest {
     private static final Bytes HASH = Bytes.utf8("hash");
 
     @Test
-    void no_order_of_messages_brings_back_a_removed_key_or_an_ended_secret() {
+    void no_order_of_messages_brings_back_a_removed_key_or_an_expired_secret() {
         int keysLeft = 0;
         for (int seed = 0; seed < 300; seed++) {
             KeyHistory history = new KeyHistory(seed, AccessKeyTable::merge);
@@ -89,7 +89,7 @@ class AccessKeyTableTest {
     }
 
     @Test
-    void another_secret_in_the_file_of_the_first_key_adds_a_key_and_ends_none() {
+    void another_secret_in_the_file_of_the_first_key_adds_a_key_and_revokes_none() {
         AccessKey former = new AccessKey(new Dot(1, 1), Grant.everything("first"), 0, HASH);
         AccessKey next = new AccessKey(new Dot(2, 1), Grant.everything("first"), 0, Bytes.utf8("next"));
         assertEquals(

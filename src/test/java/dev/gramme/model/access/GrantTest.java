@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class GrantTest {
     @Test
-    void a_right_holds_in_the_buckets_that_are_named_or_begin_as_stated() {
+    void a_permission_holds_in_the_buckets_that_are_named_or_begin_as_stated() {
         Grant grant = new Grant("app", List.of(Permission.READ), List.of("carts", "team-*"));
         assertTrue(grant.allows(Permission.READ, "carts"));
         assertTrue(grant.allows(Permission.READ, "team-"));
@@ -34,7 +34,7 @@ class GrantTest {
     }
 
     @Test
-    void a_right_may_be_limited_to_the_keys_that_begin_with_some_bytes() {
+    void a_permission_may_be_limited_to_the_keys_that_begin_with_some_bytes() {
         Grant grant = new Grant("app", List.of(Permission.READ), List.of("carts/a%2A%ff/*", "team-*/b*"));
         Bytes beginning = Bytes.of(new byte[] {'a', '*', (byte) 0xff, '/'});
         assertTrue(grant.allows(Permission.READ, "carts", beginning));

@@ -18,7 +18,7 @@ import java.util.function.BinaryOperator;
 /**
  * A random history of keys at several nodes, which merge their tables in any order, late, and more than once. For each
  * node it remembers the revocations of which the node has heard, and checks that the node keeps them. The last node has
- * an older program, and never hears of keys that are limited to a prefix.
+ * an older version, and never hears of keys that are limited to a prefix.
  */
 final class KeyHistory {
     private static final int NODES = 4;
@@ -28,7 +28,7 @@ final class KeyHistory {
     private final List<Node> nodes = new ArrayList<>();
     private final Set<Dot> created = new HashSet<>();
     private final Set<Dot> removedAnywhere = new HashSet<>();
-    /** Of keys that an older program does not know. */
+    /** Of keys that an older version does not know. */
     private final Set<Dot> newerSecrets = new HashSet<>();
 
     private long millis = 1_000;
@@ -93,7 +93,7 @@ final class KeyHistory {
         }
 
         void check() {
-            assertFalse(isOlder() && !table.equals(understood(table)), "an older program has a key with a prefix");
+            assertFalse(isOlder() && !table.equals(understood(table)), "an older version has a key with a prefix");
             for (AccessKey key : table.keys().values()) {
                 assertFalse(removed.contains(key.id()), () -> "the removed key " + key.name() + " is back");
                 key.secrets().forEach((dot, secret) -> {

@@ -84,7 +84,7 @@ class DocumentTest {
     }
 
     @Test
-    void a_put_changes_nothing_that_its_client_has_read_between_two_writes_on_both_sides_of_a_split() {
+    void a_put_changes_nothing_that_its_client_has_read_between_two_writes_on_both_sides_of_a_network_partition() {
         one.patch("{\"add\":{\"/items\":[\"tea\"]},\"increment\":{\"/visits\":7}}");
         two.put("{\"items\":[\"tea\"],\"visits\":7}", one.context());
         one.patch("{\"add\":{\"/items\":[\"milk\"]},\"increment\":{\"/visits\":25}}");

@@ -43,7 +43,7 @@ class PurgeFenceTest {
         }
         assertTrue(
                 PurgeFence.of(5L << 31).next(NOON, -1).isNewerThan(PurgeFence.of(5L << 31)),
-                "one of an older program, which has no time");
+                "one of an older version, which has no time");
     }
 
     @Test

@@ -48,7 +48,7 @@ class ConversionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(to = "FOURTH")
+    @EnumSource(to = "V0_4")
     @Tag("slow")
     void all_files_are_converted_once_the_first_is_opened(Release release) {
         release.unpack("closed", directory);
@@ -68,7 +68,7 @@ class ConversionTest {
     }
 
     @ParameterizedTest
-    @EnumSource(to = "FOURTH")
+    @EnumSource(to = "V0_4")
     @Tag("slow")
     void an_old_file_takes_writes_and_purges_and_survives_faults_during_its_conversion(Release release)
             throws IOException {
@@ -81,10 +81,10 @@ class ConversionTest {
         assertThat(storage.fileStatus().oldFiles()).isGreaterThan(1);
 
         for (int attempt = 1; storage.fileStatus().oldFiles() > 0; attempt++) {
-            disk.forcing = name -> name.endsWith(".new") ? new IOException("No space left on device") : null;
+            disk.fsyncing = name -> name.endsWith(".new") ? new IOException("No space left on device") : null;
             tryToConvert(storage);
             assertThat(contents(storage, release)).isEqualTo(expected);
-            disk.forcing = name -> null;
+            disk.fsyncing = name -> null;
             disk.left.set(attempt * 5L);
             tryToConvert(storage);
             tryToConvert(storage);
@@ -136,7 +136,7 @@ class ConversionTest {
                     .stream()
                     .filter(entry -> Visibility.of(entry.state(), Long.MAX_VALUE) == Visibility.HIDDEN)
                     .forEach(contents::add);
-            if (release != Release.FIRST) {
+            if (release != Release.V0_1) {
                 for (BucketPage.BucketSize bucket : store.buckets(partition, "").buckets()) {
                     KeyRange all =
                             new KeyRange(bucket.bucket(), Bytes.EMPTY, FullName.of(Bytes.EMPTY), null, true, false);

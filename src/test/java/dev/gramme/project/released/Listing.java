@@ -44,7 +44,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists everything in a data directory, one line for each thing. Each released program made the lists of its fixtures
+ * Lists everything in a data directory, one line for each thing. Each released version made the lists of its fixtures
  * with a version of this class ({@code make.sh} beside the fixtures). A line mentions a feature only if it is used,
  * so the lists of releases without that feature stay valid.
  */

@@ -25,7 +25,7 @@ public final class PublishedNames {
         this.document = document;
     }
 
-    /** The names in the OpenAPI document of a released program. */
+    /** The names in the OpenAPI document of a released version. */
     public static Set<String> releasedDocument(Release release) throws IOException {
         return ofDocument(new YAMLMapper().readTree(release.text("openapi.yaml")));
     }

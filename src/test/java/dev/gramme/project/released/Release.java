@@ -13,16 +13,16 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** The released programs, with their fixtures in {@code src/test/resources/released}. */
+/** The released versions, with their fixtures in {@code src/test/resources/released}. */
 public enum Release {
-    FIRST("8d6e875"),
-    SECOND("4312e567"),
-    THIRD("976330dd"),
-    FOURTH("70e39fcb"),
-    FIFTH("3c9524ec"),
-    SIXTH("0.6.0");
+    V0_1("8d6e875"),
+    V0_2("4312e567"),
+    V0_3("976330dd"),
+    V0_4("70e39fcb"),
+    V0_5("3c9524ec"),
+    V0_6("0.6.0");
 
-    /** The settings with which each released program wrote its fixtures. */
+    /** The settings with which each released version wrote its fixtures. */
     public static final String CLUSTER = "released";
 
     public static final int PARTITIONS = 8;
@@ -67,7 +67,7 @@ public enum Release {
         }
     }
 
-    /** The lines that this program listed from {@code name}.zip. */
+    /** The lines that this version listed from {@code name}.zip. */
     public List<String> lines(String name) {
         return text(name + ".txt").lines().toList();
     }

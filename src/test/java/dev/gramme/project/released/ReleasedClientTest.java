@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Applications that use a released Java client must still compile and link with this one. */
 class ReleasedClientTest {
     @ParameterizedTest
-    @EnumSource(from = "FOURTH")
+    @EnumSource(from = "V0_4")
     void the_client_still_has_every_public_declaration_of_a_release(Release release, @TempDir Path directory)
             throws IOException, ClassNotFoundException {
         Path jar = release.unpack("program", directory).resolve("app/gramme.jar");

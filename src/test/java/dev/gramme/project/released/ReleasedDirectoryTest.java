@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Opens data directories of the released programs, and must read in them what those programs read. The fixtures are
+ * Opens data directories of the released versions, and must read in them what those versions read. The fixtures are
  * copies, and the storage notices that: it takes new actors, and after a clean shutdown, since other nodes may hold
  * newer writes, it marks all partitions incomplete.
  */
@@ -48,7 +48,7 @@ class ReleasedDirectoryTest {
 
     @ParameterizedTest
     @MethodSource("directories")
-    void every_entry_of_a_released_program_is_read_and_survives_the_next_start(Release release, String name) {
+    void every_entry_of_a_released_version_is_read_and_survives_the_next_start(Release release, String name) {
         release.unpack(name, directory);
         List<String> expected = release.lines(name);
         try (NodeStorage storage = Listing.open(directory, "n1")) {
@@ -86,7 +86,7 @@ class ReleasedDirectoryTest {
     }
 
     @ParameterizedTest
-    @EnumSource(from = "FIFTH")
+    @EnumSource(from = "V0_5")
     void files_of_several_sorted_runs_need_no_conversion(Release release) {
         try (NodeStorage storage = Listing.open(release.unpack("closed", directory), "n1")) {
             storage.openFiles();
@@ -96,7 +96,7 @@ class ReleasedDirectoryTest {
     }
 
     @ParameterizedTest
-    @EnumSource(from = "SIXTH")
+    @EnumSource(from = "V0_6")
     void the_first_page_jumps_over_a_recorded_stretch_of_300_tombstones(Release release) {
         Key queue = Key.of("queues", "mail");
         KeyRange records = KeyRange.ofRecords(queue.bucket(), queue.name(), Bytes.EMPTY, null, false);
@@ -110,7 +110,7 @@ class ReleasedDirectoryTest {
     }
 
     @ParameterizedTest
-    @EnumSource(from = "SIXTH")
+    @EnumSource(from = "V0_6")
     void a_damaged_partition_is_remembered(Release release) {
         try (NodeStorage storage = Listing.open(release.unpack("damaged", directory), "n1")) {
             assertThat(Listing.of(storage))

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The documents, strong keys, records, indexes and tables of a release still mean what {@code make.sh} wrote. */
 @ParameterizedClass
-@EnumSource(value = Release.class, from = "THIRD")
+@EnumSource(value = Release.class, from = "V0_3")
 class ReleasedValuesTest {
     /** The hidden buckets with index entries. Others hold streams, transactions and the like. */
     private static final String INDEX_BUCKET = "#.+#.+";
@@ -175,9 +175,9 @@ class ReleasedValuesTest {
         assertThat(derived.stream().map(Key::bucket).distinct())
                 .hasSize(
                         switch (release) {
-                            case THIRD -> 3;
-                            case FOURTH -> 4;
-                            case FIFTH -> 6;
+                            case V0_3 -> 3;
+                            case V0_4 -> 4;
+                            case V0_5 -> 6;
                             default -> 7;
                         });
     }

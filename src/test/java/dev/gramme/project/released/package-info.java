@@ -1,4 +1,4 @@
-/** Reads what the released program has written. */
+/** Reads what the released version has written. */
 @NullMarked
 package dev.gramme.project.released;
 

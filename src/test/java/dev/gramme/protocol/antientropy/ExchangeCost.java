@@ -69,8 +69,8 @@ final class ExchangeCost {
         return new VersionSet(CausalContext.of(dot), List.of(version));
     }
 
-    /** The processor time of this thread, which does all the work. Other work on the machine is not included. */
-    private static long processorNanos() {
+    /** The CPU time of this thread, which does all the work. Other work on the machine is not included. */
+    private static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
@@ -89,12 +89,12 @@ final class ExchangeCost {
         owners.messages = 0;
         owners.keepsMessages = false;
         owners.a.exchanged.clear();
-        long began = processorNanos();
+        long began = cpuNanos();
         owners.a.askNow(null);
         while (owners.a.exchanged.size() < PARTITIONS) {
             owners.pass(TwoOwners.TICK_MILLIS);
         }
-        long millis = (processorNanos() - began) / 1_000_000;
+        long millis = (cpuNanos() - began) / 1_000_000;
         if (!owners.areEqual()) {
             throw new IllegalStateException("the two are not equal");
         }
@@ -102,14 +102,14 @@ final class ExchangeCost {
     }
 
     /**
-     * Copies all states of one side in pages, as a joining node does. Returns the bytes of the pages, and the processor
+     * Copies all states of one side in pages, as a joining node does. Returns the bytes of the pages, and the CPU
      * time to encode, decode and merge them.
      */
     Cost fullCopy() {
         KeptTrees joiningNode = new KeptTrees(PARTITIONS);
         long bytes = 0;
         int messages = 0;
-        long began = processorNanos();
+        long began = cpuNanos();
         for (int p = 0; p < PARTITIONS; p++) {
             List<Message.KeyState> page = new ArrayList<>();
             for (var entry : owners.a.trees.states(p).entrySet()) {
@@ -123,7 +123,7 @@ final class ExchangeCost {
             bytes += copy(p, page, joiningNode);
             messages++;
         }
-        return new Cost(keys, bytes, messages, (processorNanos() - began) / 1_000_000);
+        return new Cost(keys, bytes, messages, (cpuNanos() - began) / 1_000_000);
     }
 
     private static long copy(int partition, List<Message.KeyState> page, KeptTrees joiningNode) {

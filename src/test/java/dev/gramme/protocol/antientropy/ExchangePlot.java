@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Draws the results of {@link ExchangeCost}: bytes and processor time by the number of keys that differ, with the cost
+ * Draws the results of {@link ExchangeCost}: bytes and CPU time by the number of keys that differ, with the cost
  * of a full copy for comparison. Both axes are logarithmic; zero differences are at the left edge.
  */
 final class ExchangePlot {

@@ -99,7 +99,7 @@ class RebuildTest {
     }
 
     @Test
-    void an_owner_with_an_older_program_is_asked_for_its_keys_first() {
+    void an_owner_with_an_older_version_is_asked_for_its_keys_first() {
         nodes.start(wiped);
         SortedMap<NodeId, Integer> formats = new TreeMap<>();
         nodes.ids.forEach(id -> formats.put(id, Formats.LEAF_STATES - 1));

@@ -27,7 +27,7 @@ class TableAgreementTest {
     private static final String PREFIX = TableBuckets.prefix("orders");
     private static final String OBJECTION = "n2 does not support consistency strong";
 
-    private static final class BesideOlderMember implements TableAgreement.Node, LocalClient {
+    private static final class WithOlderMember implements TableAgreement.Node, LocalClient {
         @Override
         public Catalogue catalogue() {
             return Catalogue.EMPTY;
@@ -67,7 +67,7 @@ class TableAgreementTest {
     @Test
     void no_strong_key_is_touched_while_a_member_does_not_know_strong_keys() {
         BucketProperties table = BucketProperties.defaults(PREFIX + "000001s", 3);
-        BesideOlderMember node = new BesideOlderMember();
+        WithOlderMember node = new WithOlderMember();
         List<TableAgreement.Outcome> outcomes = new ArrayList<>();
 
         new TableAgreement(node, new InternalClient(node), PREFIX, "create", present -> table, outcomes::add).begin();

@@ -73,14 +73,14 @@ class FormatOfAccessKeysTest {
     }
 
     @Test
-    void rights_keep_their_ordinals() {
+    void permissions_keep_their_ordinals() {
         assertEquals(
                 List.of(Permission.READ, Permission.WRITE, Permission.ADMIN, Permission.METRICS),
                 List.of(Permission.values()));
     }
 
     @Test
-    void members_with_an_older_program_get_the_exchange_without_the_keys() {
+    void members_with_an_older_version_get_the_exchange_without_the_keys() {
         Gossip gossip = new Gossip(1, 2, 3, 4, List.of());
         Message.Sync sync = new Message.Sync("c", 8, 3, 0, 2, gossip, null, null, TABLE);
         Message.Sync older = new Message.Sync("c", 8, 3, 0, 2, gossip, null, null, null);

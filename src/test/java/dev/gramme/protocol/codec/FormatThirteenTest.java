@@ -51,7 +51,7 @@ class FormatThirteenTest {
     }
 
     @Test
-    void a_short_range_is_written_dot_by_dot_as_older_programs_do() {
+    void a_short_range_is_written_dot_by_dot_as_older_versions_do() {
         CausalContext listed = VECTOR.withRanges(List.of(new DotRange(5, 9, 11)));
         assertEquals(Formats.DOTS, MessageCodec.formatOf(put(listed)));
         assertEquals(put(listed), MessageCodec.decode(MessageCodec.encode(put(listed))));

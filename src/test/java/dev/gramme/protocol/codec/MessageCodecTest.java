@@ -142,7 +142,7 @@ class MessageCodecTest {
     }
 
     @ParameterizedTest
-    @EnumSource(from = "FIFTH")
+    @EnumSource(from = "V0_5")
     void the_messages_of_a_release_are_decoded_and_encoded_as_it_did(Release release) {
         assertThat(release.lines("messages")).isNotEmpty().allSatisfy(line -> {
             Bytes sent = Bytes.of(HexFormat.of().parseHex(line.substring(line.indexOf(' ') + 1)));

@@ -667,7 +667,7 @@ final class RandomMessages {
             random.nextBytes(hash);
             List<String> buckets =
                     List.of("carts", "team-*", Grant.ALL, "carts/a%FF*").subList(0, 1 + random.nextInt(4));
-            // The right to administer is for whole buckets.
+            // The permission to administer is for whole buckets.
             Permission right = Permission.values()[random.nextInt(buckets.size() < 4 ? 4 : 2)];
             Grant grant = new Grant(
                     "key" + i,

@@ -42,7 +42,7 @@ class AccessKeyConvergenceTest {
 
     @Test
     @Tag("slow")
-    void a_revocation_in_one_part_of_a_split_cluster_reaches_every_node_after_it() {
+    void a_revocation_in_one_side_of_a_network_partition_reaches_every_node_after_it() {
         for (int seed = 0; seed < 10; seed++) {
             ControlCluster fresh = new ControlCluster(5, seed);
             SplittableRandom random = new SplittableRandom(seed);

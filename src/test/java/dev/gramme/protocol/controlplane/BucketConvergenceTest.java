@@ -52,7 +52,7 @@ class BucketConvergenceTest {
 
     @Test
     @Tag("slow")
-    void tables_that_diverged_in_a_network_split_become_equal_after_it() {
+    void tables_that_diverged_in_a_network_partition_become_equal_after_it() {
         for (int seed = 0; seed < 10; seed++) {
             ControlCluster fresh = new ControlCluster(5, seed);
             SplittableRandom random = new SplittableRandom(seed);
@@ -158,7 +158,7 @@ class BucketConvergenceTest {
     }
 
     @Test
-    void resolving_to_the_latest_is_refused_while_a_member_runs_a_program_that_does_not_know_it() {
+    void resolving_to_the_latest_is_refused_while_a_member_runs_a_version_that_does_not_know_it() {
         BucketRegistry registry = new BucketRegistry(() -> 3, new TreeMap<>());
         BucketProperties asked = BucketProperties.builder("users")
                 .quorums(2, 2)
@@ -176,7 +176,7 @@ class BucketConvergenceTest {
     }
 
     @Test
-    void documents_that_merge_are_refused_while_a_member_runs_a_program_that_does_not_know_them() {
+    void documents_that_merge_are_refused_while_a_member_runs_a_version_that_does_not_know_them() {
         BucketRegistry registry = new BucketRegistry(() -> 3, new TreeMap<>());
         List<ControlEffect> effects = new ArrayList<>();
         assertFalse(set(registry, MERGING, List.of(member(12), member(MessageCodec.FORMAT)), effects));
@@ -188,7 +188,7 @@ class BucketConvergenceTest {
     }
 
     @Test
-    void documents_that_merge_are_refused_while_it_is_not_known_which_program_a_member_runs() {
+    void documents_that_merge_are_refused_while_it_is_not_known_which_version_a_member_runs() {
         cluster.startAll();
         cluster.run(1_000);
         cluster.kill(3);
@@ -212,7 +212,7 @@ class BucketConvergenceTest {
     }
 
     @Test
-    void a_node_whose_program_does_not_know_documents_can_not_join_or_come_back_once_a_bucket_merges_them() {
+    void a_node_whose_version_does_not_know_documents_can_not_join_or_come_back_once_a_bucket_merges_them() {
         cluster.startAll();
         cluster.run(1_000);
         Process first = cluster.at(1);

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * How often members send each other a changed ring table. A table lists thousands of owners, and members encode and
- * decode it beside clients' requests.
+ * decode it while serving clients.
  */
 class RingTableGossipTest {
     private static final int MEMBERS = 5;

@@ -186,7 +186,7 @@ class DiskReadsTest {
     }
 
     @Test
-    void a_listing_reads_its_page_and_its_values_beside_the_loop() {
+    void a_listing_reads_its_page_and_its_values_off_the_loop() {
         nodes.handle(
                 self,
                 new DataEvent.ListPage(

@@ -49,7 +49,7 @@ public final class MemoryDisk implements SearchingStore, DotSource {
     /** How many keys scans have returned. */
     int scannedKeys;
 
-    /** The keys that are not in memory. While there are any, pages are read beside the loop too. */
+    /** The keys that are not in memory. While there are any, pages are read off the loop too. */
     public final Set<Key> onDisk = new HashSet<>();
 
     /** Whether the hints can't be read for now. */

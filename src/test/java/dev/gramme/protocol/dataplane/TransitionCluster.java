@@ -113,7 +113,7 @@ public final class TransitionCluster {
 
     public Ring target() {
         if (proposal == null || proposal.target() == null) {
-            throw new IllegalStateException("no change is under way");
+            throw new IllegalStateException("no change is in progress");
         }
         return proposal.target();
     }

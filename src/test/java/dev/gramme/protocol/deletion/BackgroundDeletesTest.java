@@ -171,7 +171,7 @@ class BackgroundDeletesTest {
     }
 
     @Test
-    void a_delete_that_another_node_cancels_stops_for_good() {
+    void a_delete_that_another_node_cancels_stops_permanently() {
         SharedStore.Node second = store.new Node("n2", 2);
         store.refusesDeletes = true;
         node.deletes.begin("d", RANGE, 2, answers::add);
@@ -273,7 +273,7 @@ class BackgroundDeletesTest {
         assertEquals(List.of("late"), values("k1"));
     }
 
-    /** Both sides of a network split go on from the same record. */
+    /** Both sides of a network partition go on from the same record. */
     @Test
     void a_write_that_replaces_one_version_more_has_another_idempotency_key() {
         CausalContext one = CausalContext.EMPTY.withDot(new Dot(7, 5));

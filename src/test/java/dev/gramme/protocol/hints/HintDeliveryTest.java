@@ -155,7 +155,7 @@ class HintDeliveryTest {
         removeFromRing(left, four);
         four.pass(500);
         long moved = four.count(MetricEvent.HINT_HANDED_ON);
-        assertTrue(moved > 0 && moved < waiting / 2, moved + " of " + waiting + " beside clients");
+        assertTrue(moved > 0 && moved < waiting / 2, moved + " of " + waiting + " under client load");
         four.pass(60_000);
         assertEquals(0, four.hints());
     }

@@ -204,7 +204,7 @@ class SwimRulesTest {
     }
 
     @Test
-    void nodes_outside_the_ring_that_are_down_for_long_are_forgotten_for_good() {
+    void nodes_outside_the_ring_that_are_down_for_long_are_forgotten_permanently() {
         aIsDownForLong();
         swim.forget(A::equals);
         assertTrue(swim.records().containsKey(A), "a member of the ring stays known for ever");

@@ -61,10 +61,10 @@ class ExpiryRenewalTest {
     }
 
     @Test
-    void no_expiry_is_renewed_while_a_member_runs_a_program_that_takes_renewed_values_for_damaged() {
+    void no_expiry_is_renewed_while_a_member_runs_a_version_that_takes_renewed_values_for_damaged() {
         PutOutcome.Written written = put(owner, NOTHING, "v", 60);
         GetOutcome.Read read = four.get(outsider, KEY);
-        four.setView(outsider, runningFormerProgram(owner));
+        four.setView(outsider, runningOlderVersion(owner));
         PutOutcome.Failed refused = assertInstanceOf(PutOutcome.Failed.class, four.renew(outsider, KEY, read, 600));
         assertTrue(refused.detail().contains("[" + owner + "]"), refused.detail());
         assertEquals(
@@ -73,15 +73,15 @@ class ExpiryRenewalTest {
     }
 
     @Test
-    void a_read_state_can_be_stored_at_more_nodes_even_while_a_member_runs_such_a_program() {
+    void a_read_state_can_be_stored_at_more_nodes_even_while_a_member_runs_such_a_version() {
         put(owner, NOTHING, "v", 60);
         GetOutcome.Read read = four.get(outsider, KEY);
-        four.setView(outsider, runningFormerProgram(owner));
+        four.setView(outsider, runningOlderVersion(owner));
         assertInstanceOf(PutOutcome.Written.class, four.renew(outsider, KEY, read, TimeToLive.UNLIMITED));
         assertEquals(0, four.count(MetricEvent.VERSION_ALTERED));
     }
 
-    private ClusterView runningFormerProgram(NodeId node) {
+    private ClusterView runningOlderVersion(NodeId node) {
         ClusterView now = four.view();
         SortedMap<NodeId, Integer> formats = new TreeMap<>();
         formats.put(node, Formats.RENEWALS - 1);

@@ -66,7 +66,7 @@ class PurgeRoundsTest {
     }
 
     @Test
-    void rounds_of_several_partitions_are_under_way_while_the_disk_is_slow() {
+    void rounds_of_several_partitions_are_in_progress_while_the_disk_is_slow() {
         store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, false, null);
         PurgeFixture.Node leader = fixture.node(A, Topologies.settled(ring(64, A)));
         leader.pass(1_000);

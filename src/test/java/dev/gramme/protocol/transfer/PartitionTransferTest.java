@@ -114,7 +114,7 @@ class PartitionTransferTest extends TransferFixture {
                 pulled() > 0 && pulled() < allBytes / 2, pulled() + " of " + allBytes + " bytes for " + lost + " keys");
     }
 
-    /** Loses some keys, as a crash loses writes that were not forced. */
+    /** Loses some keys, as a crash loses writes that were not fsynced. */
     private int forgetAFew() {
         MemoryDisk disk = nodes.disks.get(joiningNode);
         SortedMap<Key, VersionSet> kept = new TreeMap<>(disk.owned);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The cluster key of a node: a closed one needs a real secret, and two keys are accepted while one is replaced. */
+/** The cluster key of a node: a secured one needs a real secret, and two keys are accepted while one is replaced. */
 class ClusterKeyReaderTest {
     private static final Bytes FIRST = Bytes.utf8("the first secret of all nodes");
     private static final Bytes SECOND = Bytes.utf8("the second secret of all nodes");

@@ -22,7 +22,7 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
-import dev.gramme.sim.network.NetworkSplit;
+import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -71,7 +71,7 @@ public final class MissedBuckets {
     }
 
     private void cutOffTwo() {
-        NetworkSplit split = cutOff(2);
+        NetworkPartition split = cutOff(2);
         if (tryToSetBuckets()) {
             useDefaultQuorums();
         }
@@ -90,7 +90,7 @@ public final class MissedBuckets {
     }
 
     private void cutOffOne() {
-        NetworkSplit split = cutOff(1);
+        NetworkPartition split = cutOff(1);
         if (IntStream.range(0, MAX_TRIES).noneMatch(attempt -> tryToSetBuckets())) {
             checker.add("the buckets can't be set while one member is cut off");
         }
@@ -200,15 +200,15 @@ public final class MissedBuckets {
         return Objects.requireNonNull(nodes.getLast().process());
     }
 
-    private NetworkSplit cutOff(int members) {
-        NetworkSplit split = new NetworkSplit(
+    private NetworkPartition cutOff(int members) {
+        NetworkPartition split = new NetworkPartition(
                 new TreeSet<>(nodes.stream().limit(members).map(SimNode::id).toList()), /* oneWay= */ false);
         cluster.disturbed();
         cluster.network().split(split);
         return split;
     }
 
-    private void reconnect(NetworkSplit split) {
+    private void reconnect(NetworkPartition split) {
         cluster.disturbed();
         cluster.network().reconnect(split);
     }

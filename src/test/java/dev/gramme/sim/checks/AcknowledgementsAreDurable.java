@@ -63,7 +63,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
         }
         Message.ReplicaPut put = request.put();
         if (put.hintFor() == null && !cluster.rings().settled().owns(by, cluster.partitionOf(put.key()))) {
-            // The node may have dropped the partition in the same force. By the settled ring other nodes must hold the
+            // The node may have dropped the partition in the same fsync. By the settled ring other nodes must hold the
             // state.
             return;
         }

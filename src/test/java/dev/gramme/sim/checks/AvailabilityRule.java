@@ -10,7 +10,7 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
-import dev.gramme.sim.network.NetworkSplit;
+import dev.gramme.sim.network.NetworkPartition;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -25,8 +25,8 @@ public record AvailabilityRule(SimCluster cluster) {
     static final long DETECTION_NANOS = 4 * Timeline.SECOND;
 
     /**
-     * The detector needs longer on the smaller side of a split: a node that hears from few others first doubts itself
-     * (Lifeguard's local health), and still does if it is cut off again soon.
+     * The detector needs longer on the smaller side of a network partition: a node that hears from few others first
+     * doubts itself (Lifeguard's local health), and still does if it is cut off again soon.
      */
     static final long MINORITY_DETECTION_NANOS = 9 * Timeline.SECOND;
 
@@ -214,13 +214,13 @@ public record AvailabilityRule(SimCluster cluster) {
     }
 
     /**
-     * Returns the working members that the asked node can reach. Returns none during a one-way split, because nodes may
-     * then disagree about which others are up.
+     * Returns the working members that the asked node can reach. Returns none during a one-way network partition,
+     * because nodes may then disagree about which others are up.
      */
     private SortedSet<NodeId> connectedTo(NodeId asked) {
         SortedSet<NodeId> connected = new TreeSet<>();
         if (!cluster.node(asked).isWorking()
-                || cluster.network().splits().stream().anyMatch(NetworkSplit::oneWay)) {
+                || cluster.network().splits().stream().anyMatch(NetworkPartition::oneWay)) {
             return connected;
         }
         for (SimNode node : cluster.nodes()) {

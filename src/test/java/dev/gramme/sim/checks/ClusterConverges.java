@@ -23,7 +23,7 @@ import java.util.TreeMap;
 /**
  * Checks that a healed cluster converges within a time limit:
  * <ul>
- *   <li>All nodes use the same ring, and no ring change is under way.
+ *   <li>All nodes use the same ring, and no ring change is in progress.
  *   <li>All hints are delivered.
  *   <li>Each partition is on its owners alone, complete, and with equal states and trees.
  *   <li>All corrupt records are found, and all files with bad sectors replaced.

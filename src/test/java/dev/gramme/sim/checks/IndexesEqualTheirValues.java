@@ -72,7 +72,7 @@ public final class IndexesEqualTheirValues {
 
     private boolean mayHaveLostUpdates() {
         return cluster.history().losses().anyDiskLost()
-                || cluster.history().losses().maxUnforcedNanos() > 0
+                || cluster.history().losses().maxUnsyncedNanos() > 0
                 || cluster.rings().settled().version() > 1
                 // A node also gives away what it has received for a change of the ring that was cancelled.
                 || cluster.metricEvents().containsKey(MetricEvent.PARTITION_DROPPED);

@@ -61,7 +61,7 @@ public final class RingChangesFollowRules extends LiveChecker {
         this.cluster = cluster;
     }
 
-    /** Records that no ring change is under way any more and every node knows it. */
+    /** Records that no ring change is in progress any more and every node knows it. */
     public void ringSettled() {
         settled = true;
     }

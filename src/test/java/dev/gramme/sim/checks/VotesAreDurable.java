@@ -39,7 +39,7 @@ public final class VotesAreDurable extends LiveChecker {
             boolean mayBeSetAside =
                     cluster.history().losses().nodesWith(Losses.Kind.SILENT, request.nanos(), nowNanos()) > 0;
             VersionSet durable = cluster.node(from).disk().durable().state(key);
-            // A node that gives the partition away may have dropped it in the same force.
+            // A node that gives the partition away may have dropped it in the same fsync.
             boolean isOwner = cluster.rings().settled().owns(from, cluster.partitionOf(key));
             if (isOwner
                     && judges(mayBeSetAside ? Excuse.COPIES_LOST : null)

@@ -64,7 +64,7 @@ public final class WritesStayReadable extends LiveChecker {
 
     /**
      * Checks that W owners have each write, whichever nodes took it. Call it when all hints are delivered and no ring
-     * change is under way.
+     * change is in progress.
      */
     public void hintsDelivered() {
 

@@ -54,7 +54,7 @@ final class HedgedWrite {
     /** Whether clients hedge by now. Members before 0.6 would ignore the dates. */
     static boolean isUsedIn(SimCluster cluster) {
         return cluster.random().fork("hedging").chance(cluster.scenario().has(Feature.SHORT_MEMORIES) ? 0.8 : 0.4)
-                && cluster.olderPrograms().allUnderstand(Formats.HEDGED_WRITES)
+                && cluster.olderVersions().allUnderstand(Formats.HEDGED_WRITES)
                 && !cluster.scenario().has(Feature.TINY_QUEUES);
     }
 

@@ -36,7 +36,7 @@ public final class Lister {
     /** A page that fails so often ends the listing. */
     private static final int MAX_ATTEMPTS = 10;
 
-    /** One listing under way. */
+    /** One listing in progress. */
     private record Listing(int number, boolean last, boolean strict, int r, int limit) {}
 
     private final SimCluster cluster;

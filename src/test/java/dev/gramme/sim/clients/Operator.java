@@ -121,7 +121,7 @@ public final class Operator {
         }
     }
 
-    /** Cancels the ring change that is under way. A refusal does not matter. */
+    /** Cancels the ring change that is in progress. A refusal does not matter. */
     public void cancel() {
         ask(node -> true, new ClusterCommand.Cancel(), answer -> {});
     }

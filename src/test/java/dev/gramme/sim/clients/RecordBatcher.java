@@ -48,7 +48,7 @@ public final class RecordBatcher {
                 .withTimeoutMillis(TIMEOUT_MILLIS);
     }
 
-    /** The next batch does not wait for this one, so that crashes often find one under way. */
+    /** The next batch does not wait for this one, so that crashes often find one in progress. */
     public void begin() {
         long meanNanos = Timeline.SECOND / (cluster.workload().equals(Workload.RECORDS) ? 16 : 2);
         cluster.timeline().after(random.exponential(meanNanos), () -> {

@@ -19,14 +19,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * One node's disk: a commit log. A record is visible as soon as it is appended. It is durable when a force has ended
+ * One node's disk: a commit log. A record is visible as soon as it is appended. It is durable when an fsync has ended
  * that began after the append.
  *
- * <p>A crash keeps a prefix of the records that were not yet forced, and never a record without those before it. A
+ * <p>A crash keeps a prefix of the records that were not yet fsynced, and never a record without those before it. A
  * record that a full disk refused stays visible until the process ends, but no node acknowledges it.
  */
 public final class SimDisk {
-    private static final long UNFORCED_ACKNOWLEDGEMENT_NANOS = 50 * Timeline.MICRO;
+    private static final long UNSYNCED_ACKNOWLEDGEMENT_NANOS = 50 * Timeline.MICRO;
     private static final long CHECKPOINT_NANOS = 2 * Timeline.SECOND;
 
     private record Appended(List<Mutation> mutations, Runnable durable, Runnable broken) {}
@@ -34,15 +34,15 @@ public final class SimDisk {
     private final Timeline timeline;
     private final Randomness random;
     private final long intervalNanos;
-    private final boolean acknowledgesBeforeForce;
+    private final boolean acknowledgesBeforeFsync;
     private final Consumer<DiskContents> dataLossListener;
-    private final Deque<Appended> unforced = new ArrayDeque<>();
+    private final Deque<Appended> unsynced = new ArrayDeque<>();
     private DiskContents durable = new DiskContents();
     private DiskContents visible = new DiskContents();
     private DiskContents snapshot = new DiskContents();
     private SavedMarks marks = SavedMarks.NONE;
     private SavedMarks snapshotMarks = SavedMarks.NONE;
-    private long forces;
+    private long fsyncs;
     private final QuickEvents quickEvents = new QuickEvents();
     private final CorruptStates corruptStates = new CorruptStates();
     private final SimReadErrors readErrors = new SimReadErrors();
@@ -55,10 +55,10 @@ public final class SimDisk {
     private final SortedSet<Integer> refusedHints = new TreeSet<>();
 
     private final Map<Integer, Integer> generations = new HashMap<>();
-    private boolean forcing;
+    private boolean fsyncing;
     private boolean full;
     private boolean knownFull;
-    private boolean breaksAtNextForce;
+    private boolean breaksAtNextFsync;
     private long slowdown = 1;
     private long stalledUntilNanos;
     private int bootId;
@@ -66,20 +66,20 @@ public final class SimDisk {
     private long writtenBytes;
 
     /**
-     * @param intervalNanos time between forces at durability {@code interval}; 0 at {@code sync}
-     * @param acknowledgesBeforeForce a flaw that only a mutant has
+     * @param intervalNanos time between fsyncs at durability {@code interval}; 0 at {@code sync}
+     * @param acknowledgesBeforeFsync a flaw that only a mutant has
      * @param dataLossListener receives the visible data from before each event that may have lost some of it
      */
     public SimDisk(
             Timeline timeline,
             Randomness random,
             long intervalNanos,
-            boolean acknowledgesBeforeForce,
+            boolean acknowledgesBeforeFsync,
             Consumer<DiskContents> dataLossListener) {
         this.timeline = timeline;
         this.random = random;
         this.intervalNanos = intervalNanos;
-        this.acknowledgesBeforeForce = acknowledgesBeforeForce;
+        this.acknowledgesBeforeFsync = acknowledgesBeforeFsync;
         this.dataLossListener = dataLossListener;
     }
 
@@ -124,7 +124,7 @@ public final class SimDisk {
     /** Returns whether there is room for a bulk copy, and no replay of the log could drop it. */
     public boolean canInstall(int partition) {
         return !full
-                && unforced.stream()
+                && unsynced.stream()
                         .flatMap(appended -> appended.mutations().stream())
                         .filter(mutation -> mutation.partition() == partition)
                         .noneMatch(mutation -> mutation instanceof Mutation.DropPartition
@@ -152,7 +152,7 @@ public final class SimDisk {
         return shown;
     }
 
-    /** Sets the damaged file of a partition aside. Only the records of the log that are not yet forced remain. */
+    /** Sets the damaged file of a partition aside. Only the records of the log that are not yet fsynced remain. */
     public void quarantine(int partition) {
         DiskContents before = visible.copy();
         incompletePartitions.markDamaged(partition);
@@ -160,7 +160,7 @@ public final class SimDisk {
         nextGeneration(partition);
         durable.apply(new Mutation.QuarantinePartition(partition));
         visible.apply(new Mutation.QuarantinePartition(partition));
-        unforced.stream()
+        unsynced.stream()
                 .flatMap(appended -> appended.mutations().stream())
                 .filter(mutation -> mutation instanceof Mutation.SetState set && set.partition() == partition)
                 .forEach(visible::apply);
@@ -199,7 +199,7 @@ public final class SimDisk {
 
     /** Writes the refused records to the disk once there is space again. The node is not told. */
     private void checkpoint() {
-        if (full || !unforced.isEmpty()) {
+        if (full || !unsynced.isEmpty()) {
             inThisRun(CHECKPOINT_NANOS, this::checkpoint);
         } else {
             durable = visible.copy();
@@ -209,7 +209,7 @@ public final class SimDisk {
 
     /** Returns whether a crash could bring back hints of this partition that are no longer visible. */
     public boolean mayBringBackHints(int partition) {
-        for (Appended appended : unforced) {
+        for (Appended appended : unsynced) {
             for (Mutation mutation : appended.mutations()) {
                 if (mutation instanceof Mutation.DropHint drop && drop.partition() == partition) {
                     return true;
@@ -219,17 +219,17 @@ public final class SimDisk {
         return refusedHints.contains(partition);
     }
 
-    /** Makes the next force fail. Its records are not durable, and the node must stop. */
-    public void breakAtNextForce() {
-        breaksAtNextForce = true;
+    /** Makes the next fsync fail. Its records are not durable, and the node must stop. */
+    public void breakAtNextFsync() {
+        breaksAtNextFsync = true;
     }
 
-    /** Lets no force end within this time. */
+    /** Lets no fsync end within this time. */
     public void stall(long nanos) {
         stalledUntilNanos = timeline.nowNanos() + nanos;
     }
 
-    /** Returns whether a force may take longer than the deadline of a request. */
+    /** Returns whether an fsync may take longer than the deadline of a request. */
     public boolean isSlow() {
         return slowdown > 1 || stalledUntilNanos > timeline.nowNanos();
     }
@@ -239,7 +239,7 @@ public final class SimDisk {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Returns the size of the records that were forced since the bandwidth was limited. */
+    /** Returns the size of the records that were fsynced since the bandwidth was limited. */
     public long writtenBytes() {
         return writtenBytes;
     }
@@ -248,7 +248,7 @@ public final class SimDisk {
     public long queuedBytes() {
         return bytesPerSecond == 0
                 ? 0
-                : unforced.stream()
+                : unsynced.stream()
                         .mapToLong(record -> MutationCodec.sizeHint(record.mutations()))
                         .sum();
     }
@@ -262,14 +262,14 @@ public final class SimDisk {
         readErrors.failVolume(false);
         slowdown = 1;
         stalledUntilNanos = 0;
-        breaksAtNextForce = false;
+        breaksAtNextFsync = false;
     }
 
     /**
      * Appends one record.
      *
      * @param durable runs when the record is durable, or at durability {@code interval} shortly after the append
-     * @param broken runs if the force fails
+     * @param broken runs if the fsync fails
      * @return false if the disk is full
      */
     public boolean append(List<Mutation> mutations, Runnable durable, Runnable broken) {
@@ -291,14 +291,14 @@ public final class SimDisk {
             }
             return false;
         }
-        boolean acknowledgesEarly = (intervalNanos > 0 && !Mutation.mustBeForced(mutations)) || acknowledgesBeforeForce;
-        unforced.add(new Appended(mutations, acknowledgesEarly ? () -> {} : durable, broken));
+        boolean acknowledgesEarly = (intervalNanos > 0 && !Mutation.mustBeForced(mutations)) || acknowledgesBeforeFsync;
+        unsynced.add(new Appended(mutations, acknowledgesEarly ? () -> {} : durable, broken));
         if (acknowledgesEarly) {
-            inThisRun(UNFORCED_ACKNOWLEDGEMENT_NANOS, durable);
+            inThisRun(UNSYNCED_ACKNOWLEDGEMENT_NANOS, durable);
         }
-        if (!forcing) {
-            forcing = true;
-            inThisRun(intervalNanos, this::force);
+        if (!fsyncing) {
+            fsyncing = true;
+            inThisRun(intervalNanos, this::fsync);
         }
         return true;
     }
@@ -319,43 +319,43 @@ public final class SimDisk {
         return stillVisible;
     }
 
-    /** Returns how long a force takes that begins now. */
-    long forceNanos(Randomness dice) {
+    /** Returns how long an fsync takes that begins now. */
+    long fsyncNanos(Randomness dice) {
         long nanos = slowdown * (100 * Timeline.MICRO + dice.exponential(Timeline.MILLI));
         return Math.max(nanos, stalledUntilNanos - timeline.nowNanos());
     }
 
-    /** Forces all records that were appended before the force began, as one group. */
-    private void force() {
-        int covered = unforced.size();
+    /** Fsyncs all records that were appended before the fsync began, as one group. */
+    private void fsync() {
+        int covered = unsynced.size();
         long bytes = queuedBytes();
         writtenBytes += bytes;
-        inThisRun(forceNanos(random) + (bytes == 0 ? 0 : bytes * Timeline.SECOND / bytesPerSecond), () -> {
+        inThisRun(fsyncNanos(random) + (bytes == 0 ? 0 : bytes * Timeline.SECOND / bytesPerSecond), () -> {
             List<Appended> batch = new ArrayList<>();
             for (int i = 0; i < covered; i++) {
-                batch.add(unforced.remove());
+                batch.add(unsynced.remove());
             }
-            forcing = !unforced.isEmpty();
-            if (breaksAtNextForce) {
-                breaksAtNextForce = false;
+            fsyncing = !unsynced.isEmpty();
+            if (breaksAtNextFsync) {
+                breaksAtNextFsync = false;
                 batch.forEach(a -> a.broken().run());
                 return;
             }
             batch.forEach(a -> a.mutations().forEach(durable::apply));
-            forces++;
+            fsyncs++;
             batch.forEach(a -> a.durable().run());
-            if (forcing) {
-                inThisRun(intervalNanos, this::force);
+            if (fsyncing) {
+                inThisRun(intervalNanos, this::fsync);
             }
         });
     }
 
-    /** Ends the process without warning. A random prefix of the unforced records survives. */
+    /** Ends the process without warning. A random prefix of the unsynced records survives. */
     public void crash() {
         bootId++;
-        int survivors = random.below(unforced.size() + 1);
+        int survivors = random.below(unsynced.size() + 1);
         for (int i = 0; i < survivors; i++) {
-            unforced.remove().mutations().forEach(durable::apply);
+            unsynced.remove().mutations().forEach(durable::apply);
         }
         reopen();
     }
@@ -406,8 +406,8 @@ public final class SimDisk {
         reopen();
     }
 
-    public long forces() {
-        return forces;
+    public long fsyncs() {
+        return fsyncs;
     }
 
     public SavedMarks marksOfSnapshot() {
@@ -420,7 +420,7 @@ public final class SimDisk {
 
     /** @param done receives whether the marks are durable; never runs if the process ends first */
     public void saveMarks(SavedMarks next, Consumer<Boolean> done) {
-        inThisRun(forceNanos(random), () -> {
+        inThisRun(fsyncNanos(random), () -> {
             marks = full ? marks : next;
             done.accept(!full);
         });
@@ -455,10 +455,10 @@ public final class SimDisk {
 
     private void reopen() {
         readErrors.processEnded();
-        unforced.clear();
+        unsynced.clear();
         refusedHints.clear();
-        forcing = false;
-        breaksAtNextForce = false;
+        fsyncing = false;
+        breaksAtNextFsync = false;
         DiskContents before = visible;
         visible = durable.copy();
         dataLossListener.accept(before);

@@ -39,7 +39,7 @@ public final class SimTopologyFile {
     public void replace(PersistedTopology topology, Consumer<String> done) {
         int now = bootId;
         pending.add(topology);
-        lastNanos = Math.max(lastNanos, timeline.nowNanos() + disk.forceNanos(random));
+        lastNanos = Math.max(lastNanos, timeline.nowNanos() + disk.fsyncNanos(random));
         timeline.at(lastNanos, () -> {
             if (bootId == now) {
                 done.accept(write(pending.remove()));

@@ -31,7 +31,7 @@ public enum Fault {
     ONE_WAY,
     /** The connections of a node stall, then deliver everything at once. */
     STALLED_CONNECTIONS,
-    /** A process crashes, loses what it had not forced, and starts again later. */
+    /** A process crashes, loses what it had not fsynced, and starts again later. */
     CRASH,
     /** A disk stalls while other replicas acknowledge. Then its process crashes and forgets what the others have. */
     STALL_AND_CRASH,
@@ -90,7 +90,7 @@ public enum Fault {
     LONG_ABSENCE,
     /** A disk is full for a while. */
     DISK_FULL,
-    /** A force fails, so that the node stops. */
+    /** An fsync fails, so that the node stops. */
     FORCE_FAILS,
     /** Disks are slow. */
     SLOW_DISK,
@@ -118,9 +118,9 @@ public enum Fault {
     REPLACE,
     /** A member is destroyed with its disk and removed from the ring by force. First loss only. */
     REMOVE,
-    /** A ring change is cancelled while it is under way. */
+    /** A ring change is cancelled while it is in progress. */
     CANCEL,
-    /** A second ring change is committed while one is under way. */
+    /** A second ring change is committed while one is in progress. */
     SECOND_COMMIT,
     /** The network splits, and each side commits another ring change. */
     COMMIT_ON_BOTH_SIDES,
@@ -129,7 +129,7 @@ public enum Fault {
      * other before they reach the rest.
      */
     RETURN_AFTER_REMOVAL,
-    /** Some nodes begin with a released program and are upgraded one after another. */
+    /** Some nodes begin with a released version and are upgraded one after another. */
     ROLLING_UPGRADE,
     /** A proposer pauses for nearly the whole run, while a forwarded write waits there. */
     LONG_PAUSE,

@@ -10,7 +10,7 @@ import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.network.NetworkConditions;
-import dev.gramme.sim.network.NetworkSplit;
+import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -89,7 +89,7 @@ public final class FaultInjector {
             Randomness dice = random.fork("episodes of " + fault.stream());
             injected.add(fault);
             if (fault == Fault.FLAPPING) {
-                flap(new NetworkSplit(pickNodes(dice, 1), false), dice);
+                flap(new NetworkPartition(pickNodes(dice, 1), false), dice);
             } else if (fault == Fault.PAUSES_IN_TURN) {
                 pauseInTurn(dice);
             } else if (fault == Fault.WIPE_FOUNDER) {
@@ -172,7 +172,7 @@ public final class FaultInjector {
                 }));
     }
 
-    private void flap(NetworkSplit split, Randomness dice) {
+    private void flap(NetworkPartition split, Randomness dice) {
         timeline.after(dice.between(500, 1_500) * Timeline.MILLI, () -> {
             if (!healed) {
                 long nanos = dice.between(3_000, 5_000) * Timeline.MILLI;
@@ -254,10 +254,11 @@ public final class FaultInjector {
             case SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, STALL_PODS, FLAKY_API ->
                 cluster.statefulSet().orElseThrow().inject(fault, node, nanos);
             case CRASH_SITE -> sites.mostOfSite(node, dice).forEach(each -> crashFor(each, 2 * nanos));
-            case SPLIT -> split(new NetworkSplit(pickNodes(dice, cluster.nodes().size() / 2), false), nanos);
-            case ISOLATE_ONE -> split(new NetworkSplit(pickNodes(dice, 1), false), nanos);
-            case ONE_WAY -> split(new NetworkSplit(pickNodes(dice, 1 + dice.below(2)), true), nanos);
-            case STALLED_CONNECTIONS -> split(new NetworkSplit(pickNodes(dice, 1), false, true), nanos);
+            case SPLIT ->
+                split(new NetworkPartition(pickNodes(dice, cluster.nodes().size() / 2), false), nanos);
+            case ISOLATE_ONE -> split(new NetworkPartition(pickNodes(dice, 1), false), nanos);
+            case ONE_WAY -> split(new NetworkPartition(pickNodes(dice, 1 + dice.below(2)), true), nanos);
+            case STALLED_CONNECTIONS -> split(new NetworkPartition(pickNodes(dice, 1), false, true), nanos);
             case CRASH -> applyFor(nanos, node::crash, node::start);
             case STALL_AND_CRASH -> stallAndCrash(node, dice.between(0, 300) * Timeline.MILLI, nanos / 4);
             case CRASH_ALL -> {
@@ -306,7 +307,7 @@ public final class FaultInjector {
                 applyFor(LONG_ABSENCE_NANOS, node::crash, node::start);
             }
             case DISK_FULL -> applyFor(nanos, node::fillDisk, node::freeDisk);
-            case FORCE_FAILS -> applyFor(nanos, () -> node.disk().breakAtNextForce(), node::start);
+            case FORCE_FAILS -> applyFor(nanos, () -> node.disk().breakAtNextFsync(), node::start);
             case SLOW_DISK -> slowDisks(dice.chance(0.5) ? List.of(node) : cluster.nodes(), dice, nanos);
 
             case PAUSE -> applyFor(Math.min(nanos, MAX_PAUSE_NANOS), node::pause, node::resume);
@@ -324,8 +325,8 @@ public final class FaultInjector {
             case CANCEL -> ringChanges.changeAndCancel(dice);
             case SECOND_COMMIT -> ringChanges.changeAndChangeAgain(dice);
             case COMMIT_ON_BOTH_SIDES -> {
-                NetworkSplit halves =
-                        new NetworkSplit(pickNodes(dice, cluster.nodes().size() / 2), false);
+                NetworkPartition halves =
+                        new NetworkPartition(pickNodes(dice, cluster.nodes().size() / 2), false);
                 split(halves, 2 * nanos);
                 ringChanges.changeOnBothSides(halves, dice);
             }
@@ -333,11 +334,11 @@ public final class FaultInjector {
     }
 
     private void upgradeNext(Randomness dice, long nanos) {
-        List<NodeId> older = cluster.olderPrograms().nodes();
+        List<NodeId> older = cluster.olderVersions().nodes();
         if (!older.isEmpty()) {
             SimNode next = cluster.node(dice.pick(older));
             applyFor(nanos / 4, next::stopCleanly, next::start);
-            cluster.olderPrograms().upgrade(next.id());
+            cluster.olderVersions().upgrade(next.id());
             cluster.reached(RareCase.NODE_UPGRADED);
             if (older.size() == 1) {
                 cluster.history().recordUpgraded(timeline.nowNanos());
@@ -400,7 +401,7 @@ public final class FaultInjector {
         }
     }
 
-    private void split(NetworkSplit split, long nanos) {
+    private void split(NetworkPartition split, long nanos) {
         applyFor(
                 nanos,
                 () -> {

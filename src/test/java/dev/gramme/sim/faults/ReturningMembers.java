@@ -9,7 +9,7 @@ import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Losses;
-import dev.gramme.sim.network.NetworkSplit;
+import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -37,7 +37,7 @@ final class ReturningMembers {
 
     void begin(Randomness dice) {
         timeline.after(dice.between(1, 4) * Timeline.SECOND, () -> {
-            NetworkSplit split = new NetworkSplit(pickMembers(dice), false);
+            NetworkPartition split = new NetworkPartition(pickMembers(dice), false);
             goDown(split, dice);
             operator.run(new Operator.Task(
                     List.of(removal(split.side())),
@@ -56,7 +56,7 @@ final class ReturningMembers {
         return new TreeSet<>(members.subList(0, dice.chance(0.3) ? 1 : most));
     }
 
-    private void goDown(NetworkSplit split, Randomness dice) {
+    private void goDown(NetworkPartition split, Randomness dice) {
         cluster.disturbed();
         boolean inOrder = dice.chance(0.5);
         for (NodeId member : split.side()) {
@@ -76,13 +76,13 @@ final class ReturningMembers {
                 .toList();
     }
 
-    private boolean isRemoved(NetworkSplit split) {
+    private boolean isRemoved(NetworkPartition split) {
         return cluster.serving().stream()
                 .noneMatch(process ->
                         split.side().stream().anyMatch(process.topology().members()::contains));
     }
 
-    private void returnWhenRemoved(NetworkSplit split, Randomness dice) {
+    private void returnWhenRemoved(NetworkPartition split, Randomness dice) {
         if (healed.getAsBoolean()) {
             return;
         }
@@ -101,7 +101,7 @@ final class ReturningMembers {
         });
     }
 
-    private void reconnect(NetworkSplit split) {
+    private void reconnect(NetworkPartition split) {
         if (!healed.getAsBoolean()) {
             cluster.disturbed();
             cluster.network().reconnect(split);

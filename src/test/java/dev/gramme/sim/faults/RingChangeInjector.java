@@ -12,7 +12,7 @@ import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Losses;
-import dev.gramme.sim.network.NetworkSplit;
+import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -108,8 +108,8 @@ public final class RingChangeInjector {
                 () -> timeline.after(dice.exponential(300 * Timeline.MILLI), () -> changeAnything(dice, ANYWHERE)));
     }
 
-    /** Commits different changes on both sides of a network split. */
-    void changeOnBothSides(NetworkSplit split, Randomness dice) {
+    /** Commits different changes on both sides of a network partition. */
+    void changeOnBothSides(NetworkPartition split, Randomness dice) {
         timeline.after(dice.between(0, 3_000) * Timeline.MILLI, () -> changeAnything(dice, split.side()::contains));
         timeline.after(
                 dice.between(0, 3_000) * Timeline.MILLI,
@@ -266,7 +266,7 @@ public final class RingChangeInjector {
                 .anyMatch(p -> p.topology().latest().members().containsKey(id));
     }
 
-    /** Runs an action as soon as a ring change is under way. */
+    /** Runs an action as soon as a ring change is in progress. */
     void whenChanging(Runnable then) {
         whenChanging(MAX_POLLS, then);
     }

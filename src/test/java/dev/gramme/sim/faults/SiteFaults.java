@@ -5,7 +5,7 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.network.NetworkSplit;
+import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -18,7 +18,7 @@ record SiteFaults(SimCluster cluster, BooleanSupplier healed) {
     /** Cuts off the site of {@code node}, and tells {@code meanwhile} of some node. Returns for how long. */
     long cut(SimNode node, Randomness dice, Consumer<SimNode> meanwhile) {
         long nanos = dice.between(2_000, 12_000) * Timeline.MILLI;
-        NetworkSplit split = new NetworkSplit(
+        NetworkPartition split = new NetworkPartition(
                 new TreeSet<>(siteOf(node).stream().map(SimNode::id).toList()), false);
         note("*** the links of " + split.side() + " are cut");
         cluster.network().split(split);

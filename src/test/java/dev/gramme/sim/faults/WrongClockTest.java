@@ -33,7 +33,7 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.mutants.ClockMutants;
-import dev.gramme.sim.network.NetworkSplit;
+import dev.gramme.sim.network.NetworkPartition;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -243,7 +243,7 @@ class WrongClockTest {
 
     private void writeAloneAndAhead(Runnable afterJump) {
         BUCKETS.forEach(bucket -> write(bucket, "tea", FOR_A_DAY));
-        NetworkSplit split = cutOff();
+        NetworkPartition split = cutOff();
         wrong.clock().jump(TWO_DAYS);
         afterJump.run();
         write(PLAIN, "milk", FOR_A_DAY.withW(1));
@@ -279,8 +279,8 @@ class WrongClockTest {
         advance(5_000);
     }
 
-    private NetworkSplit cutOff() {
-        NetworkSplit split = new NetworkSplit(new TreeSet<>(List.of(wrong.id())), false);
+    private NetworkPartition cutOff() {
+        NetworkPartition split = new NetworkPartition(new TreeSet<>(List.of(wrong.id())), false);
         cluster.network().split(split);
         return split;
     }

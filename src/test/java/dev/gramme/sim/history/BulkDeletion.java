@@ -78,18 +78,18 @@ public final class BulkDeletion {
         isCancelledAtEnd = isCancelled;
     }
 
-    /** Returns whether the record of the cancellation was not yet forced at a crash, or several disks have lost it. */
+    /** Returns whether the record of the cancellation was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayHaveLostItsCancellation(History history) {
         if (history.losses().nodesWith(Losses.Kind.SILENT, cancelledNanos, Long.MAX_VALUE) > 1) {
             return true;
         }
         return isCancelled()
-                && history.losses().maxUnforcedNanos() > 0
+                && history.losses().maxUnsyncedNanos() > 0
                 && history.losses()
                                 .nodesWith(
-                                        Losses.Kind.UNFORCED_WRITES,
+                                        Losses.Kind.UNSYNCED_WRITES,
                                         cancelledNanos,
-                                        cancelledNanos + history.losses().maxUnforcedNanos())
+                                        cancelledNanos + history.losses().maxUnsyncedNanos())
                         > 0;
     }
 
@@ -98,9 +98,9 @@ public final class BulkDeletion {
         if (history.losses().nodesWith(Losses.Kind.SILENT, invokedNanos, Long.MAX_VALUE) > 1) {
             return true;
         }
-        long window = history.losses().maxUnforcedNanos();
+        long window = history.losses().maxUnsyncedNanos();
         return window > 0
-                && history.losses().nodesWith(Losses.Kind.UNFORCED_WRITES, invokedNanos, begunNanos + window) > 0;
+                && history.losses().nodesWith(Losses.Kind.UNSYNCED_WRITES, invokedNanos, begunNanos + window) > 0;
     }
 
     public boolean isCancelledAtEnd() {

@@ -70,9 +70,9 @@ public final class Documents {
     }
 
     /**
-     * Records that a put went to a node that could not reach all that the client had read, because of a network split
-     * or a lost write. Nobody can tell then what the client has changed. So the put may write anything anew that the
-     * client has read, or take an element that it has added for one that it has read.
+     * Records that a put went to a node that could not reach all that the client had read, because of a network
+     * partition or a lost write. Nobody can tell then what the client has changed. So the put may write anything anew
+     * that the client has read, or take an element that it has added for one that it has read.
      */
     public void recordPartlyKnown(DocumentChange put) {
         partlyKnown.set(put.write().number());

@@ -36,22 +36,22 @@ public final class History {
     private final Map<Start, String> sitesOfLocalRequests = new HashMap<>();
 
     private int listings;
-    private boolean mixedPrograms;
+    private boolean mixedVersions;
     private long upgradedNanos = Long.MAX_VALUE;
 
     /**
      * @param replicas N
-     * @param maxUnforcedNanos how long an acknowledged write may stay unforced; 0 if every acknowledgement waits for
+     * @param maxUnsyncedNanos how long an acknowledged write may stay unsynced; 0 if every acknowledgement waits for
      *     the disk
      */
-    public History(int replicas, long maxUnforcedNanos) {
+    public History(int replicas, long maxUnsyncedNanos) {
         this.replicas = replicas;
-        this.losses = new Losses(replicas, maxUnforcedNanos);
+        this.losses = new Losses(replicas, maxUnsyncedNanos);
     }
 
-    /** Records that some nodes run a released program. */
-    public void recordMixedPrograms() {
-        mixedPrograms = true;
+    /** Records that some nodes run a released version. */
+    public void recordMixedVersions() {
+        mixedVersions = true;
     }
 
     /** Records that the request which {@code asked} gets at this time has a local quorum. */
@@ -73,7 +73,7 @@ public final class History {
     }
 
     public boolean hadOlderMembers(long nanos) {
-        return mixedPrograms && nanos <= upgradedNanos;
+        return mixedVersions && nanos <= upgradedNanos;
     }
 
     public Tally tally() {

@@ -17,7 +17,7 @@ public final class Losses {
     /** A way in which a node loses data. */
     public enum Kind {
         /** The process crashed before it had fsynced its last writes. */
-        UNFORCED_WRITES,
+        UNSYNCED_WRITES,
         /** The disk was destroyed, or lost some of its data. */
         SILENT,
         /** The disk returned to an earlier state, and the node may rely on it before a witness tells it. */
@@ -38,20 +38,20 @@ public final class Losses {
     private record LostVotes(Predicate<Key> keys, long atNanos) {}
 
     private final int replicas;
-    private final long maxUnforcedNanos;
+    private final long maxUnsyncedNanos;
     private final List<Loss> losses = new ArrayList<>();
     /** The end of each period in which some disk had read errors, by its beginning. */
     private final SortedMap<Long, Long> readErrors = new TreeMap<>();
 
     private final List<LostVotes> lostVotes = new ArrayList<>();
 
-    Losses(int replicas, long maxUnforcedNanos) {
+    Losses(int replicas, long maxUnsyncedNanos) {
         this.replicas = replicas;
-        this.maxUnforcedNanos = maxUnforcedNanos;
+        this.maxUnsyncedNanos = maxUnsyncedNanos;
     }
 
-    public long maxUnforcedNanos() {
-        return maxUnforcedNanos;
+    public long maxUnsyncedNanos() {
+        return maxUnsyncedNanos;
     }
 
     public void record(NodeId node, Kind kind, long nowNanos) {
@@ -100,13 +100,13 @@ public final class Losses {
     public boolean spare(NodeId minter, long mintedNanos) {
         return losses.stream()
                 .filter(loss ->
-                        loss.atNanos >= mintedNanos && (loss.kind != Kind.UNFORCED_WRITES || maxUnforcedNanos > 0))
+                        loss.atNanos >= mintedNanos && (loss.kind != Kind.UNSYNCED_WRITES || maxUnsyncedNanos > 0))
                 .allMatch(loss -> loss.node.equals(minter) && loss.keepsOwnNanos <= mintedNanos);
     }
 
     private int crashesBeforeSync(long invokedNanos, long answeredNanos) {
-        long syncedNanos = Math.min(answeredNanos, Long.MAX_VALUE - maxUnforcedNanos) + maxUnforcedNanos;
-        return maxUnforcedNanos == 0 ? 0 : nodesWith(Kind.UNFORCED_WRITES, invokedNanos, syncedNanos);
+        long syncedNanos = Math.min(answeredNanos, Long.MAX_VALUE - maxUnsyncedNanos) + maxUnsyncedNanos;
+        return maxUnsyncedNanos == 0 ? 0 : nodesWith(Kind.UNSYNCED_WRITES, invokedNanos, syncedNanos);
     }
 
     public void recordReadErrors(long fromNanos, long toNanos) {

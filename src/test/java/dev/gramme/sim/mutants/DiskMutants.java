@@ -20,10 +20,10 @@ import java.util.List;
 final class DiskMutants {
     private DiskMutants() {}
 
-    /** A node acknowledges writes before they are forced. */
-    record AcknowledgesBeforeForce() implements Tampering {
+    /** A node acknowledges writes before they are fsynced. */
+    record AcknowledgesBeforeFsync() implements Tampering {
         @Override
-        public boolean acknowledgesBeforeForce() {
+        public boolean acknowledgesBeforeFsync() {
             return true;
         }
     }

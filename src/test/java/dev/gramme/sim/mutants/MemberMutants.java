@@ -50,8 +50,8 @@ final class MemberMutants {
         }
     }
 
-    /** A node takes all others for as new as itself, and sends them what released programs do not know. */
-    static final class IgnoresOlderPrograms implements Tampering {
+    /** A node takes all others for as new as itself, and sends them what released versions do not know. */
+    static final class IgnoresOlderVersions implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.ViewChanged(ClusterView view)

@@ -63,8 +63,8 @@ import java.util.function.Supplier;
 
 /** The mutants. Each is a node that breaks one rule. In its scenario the named checker must notice. */
 enum Mutant {
-    ACKNOWLEDGES_BEFORE_FORCE(
-            "all nodes crash at once", AcknowledgedWritesSurvive.class, DiskMutants.AcknowledgesBeforeForce::new),
+    ACKNOWLEDGES_BEFORE_FSYNC(
+            "all nodes crash at once", AcknowledgedWritesSurvive.class, DiskMutants.AcknowledgesBeforeFsync::new),
     KEEPS_OUTBOX_IN_MEMORY(
             "indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.KeepsOutboxInMemory::new),
     IGNORES_CONTRADICTIONS(
@@ -209,8 +209,8 @@ enum Mutant {
             "a second commit overtakes the first",
             RingChangesFollowRules.class,
             RingChangeMutants.ReportsCaughtUpEarly::new),
-    REPORTS_RECEIVED_BEFORE_FORCE(
-            "nodes join", RingChangesFollowRules.class, RingChangeMutants.ReportsReceivedBeforeForce::new),
+    REPORTS_RECEIVED_BEFORE_FSYNC(
+            "nodes join", RingChangesFollowRules.class, RingChangeMutants.ReportsReceivedBeforeFsync::new),
     SKIPS_LAST_TRANSFER_PAGE("nodes join", RingChangesFollowRules.class, RingChangeMutants.SkipsLastTransferPage::new),
     DROPS_HINTS_FOR_FORMER_OWNERS(
             "commits on both halves of a split network",
@@ -225,7 +225,7 @@ enum Mutant {
     SERVES_UNADMITTED_NODES("foreign volumes", ClustersStayApart.class, IdentityMutants.ServesUnadmittedNodes::new),
     GIVES_UP_ON_SUSPECTS(
             "three nodes pause in turn", ReachableQuorumsSucceed.class, MemberMutants.GivesUpOnSuspects::new),
-    IGNORES_OLDER_PROGRAMS("a rolling upgrade", ReachableQuorumsSucceed.class, MemberMutants.IgnoresOlderPrograms::new),
+    IGNORES_OLDER_VERSIONS("a rolling upgrade", ReachableQuorumsSucceed.class, MemberMutants.IgnoresOlderVersions::new),
     NEVER_ADMITS_TRANSFERS(
             "nodes join", ClusterConverges.class, () -> new BackgroundMutants.NeverAdmits(BackgroundWork.RANGES_GIVEN)),
     NEVER_ADMITS_EXCHANGES(
@@ -316,8 +316,8 @@ enum Mutant {
             "documents beside isolated nodes",
             RemovedElementsStayAway.class,
             DocumentMutants.ForgetsWhatDeletesHaveSeen::new),
-    VOTES_BEFORE_FORCE(
-            "strong keys at durability interval", VotesAreDurable.class, DiskMutants.AcknowledgesBeforeForce::new),
+    VOTES_BEFORE_FSYNC(
+            "strong keys at durability interval", VotesAreDurable.class, DiskMutants.AcknowledgesBeforeFsync::new),
     FORGETS_BALLOTS(
             "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsBallots::new),
     FORGETS_STRONG_REQUESTS(

@@ -34,7 +34,7 @@ class MutantsTest {
             Map.entry(Mutant.READS_NEW_OWNERS_AT_COMMIT, 2L),
             Map.entry(Mutant.REPORTS_INDETERMINATE_AS_FAILED, 2L),
             Map.entry(Mutant.ANSWERS_BEFORE_PROMISING, 2L),
-            Map.entry(Mutant.ACKNOWLEDGES_BEFORE_FORCE, 2L),
+            Map.entry(Mutant.ACKNOWLEDGES_BEFORE_FSYNC, 2L),
             Map.entry(Mutant.READS_ONE_OWNER, 18L),
             Map.entry(Mutant.KEEPS_HINT_ACTOR, 4L),
             Map.entry(Mutant.MINTS_HINTS_AS_OWNER, 4L),

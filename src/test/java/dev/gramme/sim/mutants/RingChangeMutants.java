@@ -139,7 +139,7 @@ final class RingChangeMutants {
     }
 
     /** A node reports a partition as received when the last page arrives, before the page is durable. */
-    static final class ReportsReceivedBeforeForce implements Tampering {
+    static final class ReportsReceivedBeforeFsync implements Tampering {
         private final SortedMap<Long, ControlEvent.PartitionReceived> pulls = new TreeMap<>();
 
         @Override

@@ -62,7 +62,7 @@ public final class SimNetwork {
         }
     }
 
-    private record StalledMessage(NetworkSplit split, Runnable arrival) {}
+    private record StalledMessage(NetworkPartition split, Runnable arrival) {}
 
     private static final double SPLIT_NOTICE_SHARE = 0.1;
 
@@ -83,7 +83,7 @@ public final class SimNetwork {
 
     private final SortedMap<NodeId, Host> hosts = new TreeMap<>();
     private final SortedMap<NodeId, SortedMap<NodeId, Link>> links = new TreeMap<>();
-    private final List<NetworkSplit> splits = new ArrayList<>();
+    private final List<NetworkPartition> splits = new ArrayList<>();
     /** Messages on stalled connections, in the order of their arrival. */
     private final List<StalledMessage> stalledMessages = new ArrayList<>();
 
@@ -173,11 +173,11 @@ public final class SimNetwork {
         conditions = now;
     }
 
-    public void split(NetworkSplit split) {
+    public void split(NetworkPartition split) {
         splits.add(split);
     }
 
-    public void reconnect(NetworkSplit split) {
+    public void reconnect(NetworkPartition split) {
         splits.remove(split);
         List<StalledMessage> released = stalledMessages.stream()
                 .filter(each -> each.split().equals(split))
@@ -186,12 +186,12 @@ public final class SimNetwork {
         released.forEach(each -> each.arrival().run());
     }
 
-    public List<NetworkSplit> splits() {
+    public List<NetworkPartition> splits() {
         return splits;
     }
 
     public boolean isConnected(NodeId from, NodeId to) {
-        for (NetworkSplit split : splits) {
+        for (NetworkPartition split : splits) {
             if (split.blocks(from, to)) {
                 return false;
             }
@@ -263,7 +263,7 @@ public final class SimNetwork {
             link.lastArrivalNanos = arrival;
         }
         boolean notifiesSender = random.chance(conditions.failureNoticeShare());
-        // A split drops packets silently, so senders rarely hear of it.
+        // A network partition drops packets silently, so senders rarely hear of it.
         boolean notifiesOfSplit = notifiesSender && random.chance(SPLIT_NOTICE_SHARE);
         timeline.at(arrival, () -> arrive(from, to, address, packet, notifiesSender, notifiesOfSplit));
     }
@@ -275,7 +275,7 @@ public final class SimNetwork {
         }
         Message message = MessageCodec.decode(packet.bytes);
         if (!isConnected(from, to)) {
-            NetworkSplit stall = findStall(from, to);
+            NetworkPartition stall = findStall(from, to);
             if (stall != null) {
                 stalledMessages.add(new StalledMessage(
                         stall, () -> arrive(from, to, address, packet, notifiesSender, notifiesOfSplit)));
@@ -295,7 +295,7 @@ public final class SimNetwork {
         }
     }
 
-    private @Nullable NetworkSplit findStall(NodeId from, NodeId to) {
+    private @Nullable NetworkPartition findStall(NodeId from, NodeId to) {
         return splits.stream()
                 .filter(split -> split.stalled() && split.blocks(from, to))
                 .findFirst()

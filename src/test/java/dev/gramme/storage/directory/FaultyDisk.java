@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A disk that fails on request, for the log and, through a file scheme of H2, for the stores. H2's schemes are global,
- * so only one such disk can be in use. {@link PowerFailureDisk} also loses what was not forced.
+ * so only one such disk can be in use. {@link PowerFailureDisk} also loses what was not fsynced.
  */
 public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
     private static final String SCHEME = "faulty";
 
     private static volatile FaultyDisk current;
 
-    /** How many writes and forces still succeed. After that nothing reaches the disk, as if the process were dead. */
+    /** How many writes and fsyncs still succeed. After that nothing reaches the disk, as if the process were dead. */
     public final AtomicLong left = new AtomicLong(Long.MAX_VALUE);
     /** Free bytes. A larger write stores what fits, and fails. */
     public final AtomicLong free = new AtomicLong(Long.MAX_VALUE);
@@ -36,7 +36,7 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
     /** Unlike {@link #free}, this gets the space of deleted files back. */
     public volatile @Nullable Volume volume;
 
-    public volatile boolean forceFails;
+    public volatile boolean fsyncFails;
     public volatile boolean storesFail;
     /** By the name of a store's file: the failure of an attempt to open it. */
     public volatile Function<String, @Nullable IOException> opening = name -> null;
@@ -58,7 +58,7 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
         FilePath.register(new FaultyPath());
     }
 
-    /** Sees each change of one file before the real file does, and decides what a force does. */
+    /** Sees each change of one file before the real file does, and decides what an fsync does. */
     interface PageCache {
         default void write(ByteBuffer source, long position) {}
 
@@ -118,7 +118,7 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
     }
 
     /**
-     * Deletes the files in {@code directory} that were created since their names were forced last, as a power failure
+     * Deletes the files in {@code directory} that were created since their names were fsynced last, as a power failure
      * does.
      */
     public void loseNames(Path directory) throws IOException {
@@ -183,7 +183,7 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
         @Override
         public void force() throws IOException {
             operate();
-            if (forceFails) {
+            if (fsyncFails) {
                 throw new IOException("Input/output error");
             }
             cache.force(real::force);

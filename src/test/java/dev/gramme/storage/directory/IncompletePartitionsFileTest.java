@@ -108,7 +108,7 @@ class IncompletePartitionsFileTest {
     }
 
     /**
-     * Readers, and the comparison with other owners, also see writes that the log has refused or not forced. A crash
+     * Readers, and the comparison with other owners, also see writes that the log has refused or not fsynced. A crash
      * takes them away.
      */
     @Test

@@ -18,11 +18,11 @@ final class VolatileFile {
     /** @param bytes null if the file was cut off at {@code position} */
     private record Write(long position, byte @Nullable [] bytes) {}
 
-    private byte[] forced;
+    private byte[] fsynced;
     private final List<Write> pending = new ArrayList<>();
 
-    VolatileFile(byte[] forced) {
-        this.forced = forced;
+    VolatileFile(byte[] fsynced) {
+        this.fsynced = fsynced;
     }
 
     synchronized void write(ByteBuffer source, long position) {
@@ -36,20 +36,20 @@ final class VolatileFile {
     }
 
     synchronized void force() {
-        forced = contents(pending.size());
+        fsynced = contents(pending.size());
         pending.clear();
     }
 
-    /** As Linux does, forgets that the blocks were written: a later force does not write them. */
-    synchronized void failToForce(Random random) {
-        forced = afterPowerFailure(random);
+    /** As Linux does, forgets that the blocks were written: a later fsync does not write them. */
+    synchronized void failToFsync(Random random) {
+        fsynced = afterPowerFailure(random);
         pending.clear();
     }
 
     /** The contents after the first {@code writes} of those that are pending. */
     private byte[] contents(int writes) {
         int size = sizeAfter(writes);
-        byte[] contents = Arrays.copyOf(forced, size);
+        byte[] contents = Arrays.copyOf(fsynced, size);
         for (Write write : pending.subList(0, writes)) {
             apply(write, contents, 0);
         }
@@ -57,7 +57,7 @@ final class VolatileFile {
     }
 
     private int sizeAfter(int writes) {
-        long size = forced.length;
+        long size = fsynced.length;
         for (Write write : pending.subList(0, writes)) {
             size = write.bytes == null
                     ? Math.min(size, write.position)
@@ -89,7 +89,7 @@ final class VolatileFile {
         }
         int unit = random.nextBoolean() ? BLOCK : SECTOR;
         boolean losesFew = random.nextBoolean();
-        byte[] left = Arrays.copyOf(forced, sizeAfter(losesFew ? pending.size() : random.nextInt(pending.size() + 1)));
+        byte[] left = Arrays.copyOf(fsynced, sizeAfter(losesFew ? pending.size() : random.nextInt(pending.size() + 1)));
         for (int from = 0; from < left.length; from += unit) {
             byte[] part = Arrays.copyOfRange(left, from, Math.min(left.length, from + unit));
             int writes = losesFew && random.nextInt(10) > 0 ? pending.size() : random.nextInt(pending.size() + 1);

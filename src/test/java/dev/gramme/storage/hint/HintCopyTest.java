@@ -132,7 +132,7 @@ class HintCopyTest {
         HintFile file = Fixture.hintFile(storage);
         Thread writer = new Thread(() -> file.write(List.of()));
         StringBuffer order = new StringBuffer();
-        disk.forcing = name -> {
+        disk.fsyncing = name -> {
             if (name.contains("hints.mv")) {
                 order.append(Thread.currentThread() == writer ? 'w' : 'c');
             }
@@ -152,7 +152,7 @@ class HintCopyTest {
     void a_write_in_progress_does_not_look_like_garbage() throws Exception {
         FutureTask<Boolean> isDue =
                 new FutureTask<>(() -> Fixture.hintFile(storage).isWorthCompacting(2));
-        disk.forcing = name -> {
+        disk.fsyncing = name -> {
             if (name.equals("hints.mv")) {
                 runUntilItWaits(new Thread(isDue));
             }
@@ -170,7 +170,7 @@ class HintCopyTest {
         change(300);
 
         assertThatThrownBy(() -> Fixture.hintFile(storage).compact(bytes -> {
-                    disk.forcing = name -> name.endsWith(".new") ? new IOException("Input/output error") : null;
+                    disk.fsyncing = name -> name.endsWith(".new") ? new IOException("Input/output error") : null;
                     change(40);
                     return true;
                 }))

@@ -10,7 +10,7 @@ import java.util.List;
 /** A disk that counts, and that can be full. */
 final class CountingDisk implements Disk {
     int created;
-    int forced;
+    int fsynced;
     boolean full;
     /** The offsets at which each write began and ended. */
     final List<List<Long>> writes = new ArrayList<>();
@@ -54,7 +54,7 @@ final class CountingDisk implements Disk {
 
         @Override
         public void force() throws IOException {
-            forced++;
+            fsynced++;
             real.force();
         }
 

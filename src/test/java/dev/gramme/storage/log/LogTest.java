@@ -40,8 +40,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Cuts the log, flips its bits and removes segments. Forced writes must be found, or their loss reported; unforced ones
- * may be cut off.
+ * Cuts the log, flips its bits and removes segments. Fsynced writes must be found, or their loss reported; unsynced
+ * ones may be cut off.
  */
 class LogTest {
     private static final LogSalt KEY = new LogSalt(42, "secret");
@@ -271,19 +271,19 @@ class LogTest {
     }
 
     @Test
-    void a_segment_that_was_created_ahead_needs_one_force_for_its_first_frame() throws IOException {
+    void a_segment_that_was_created_ahead_needs_one_fsync_for_its_first_frame() throws IOException {
         CountingDisk disk = new CountingDisk();
         LogWriter writer = writer(1 << 20, disk);
         write(writer, 1, true);
         writer.prepareSegment();
         writer.roll();
         int created = disk.created;
-        int forced = disk.forced;
+        int fsynced = disk.fsynced;
 
         write(writer, 1, true);
 
         assertEquals(created, disk.created);
-        assertEquals(forced + 1, disk.forced);
+        assertEquals(fsynced + 1, disk.fsynced);
         assertEquals(2, recover(new ArrayList<>()).mutations());
     }
 
@@ -350,7 +350,7 @@ class LogTest {
     }
 
     @Test
-    void a_power_failure_before_the_first_force_of_a_segment_is_no_damage_although_the_next_one_was_created()
+    void a_power_failure_before_the_first_fsync_of_a_segment_is_no_damage_although_the_next_one_was_created()
             throws IOException {
         LogWriter writer = writer(1 << 20);
         write(writer, 1, true);
@@ -418,22 +418,22 @@ class LogTest {
     }
 
     @Test
-    void a_power_failure_in_a_reused_file_loses_only_writes_that_were_not_forced() throws IOException {
+    void a_power_failure_in_a_reused_file_loses_only_writes_that_were_not_fsynced() throws IOException {
         LogWriter writer = writer(1 << 20);
         write(writer, 30, true);
         reuseFirstSegment(writer);
         write(writer, 5, true);
         writer.prepareSegment();
-        byte[] forced = Files.readAllBytes(files(log, ".log").get(0));
+        byte[] fsynced = Files.readAllBytes(files(log, ".log").get(0));
         write(writer, 10, false);
         Path segment = files(log, ".log").get(0);
         byte[] written = Files.readAllBytes(segment);
         Random random = new Random(11);
         for (int round = 0; round < ROUNDS; round++) {
             byte[] left = written.clone();
-            for (int sector = 0; sector < forced.length; sector += 512) {
+            for (int sector = 0; sector < fsynced.length; sector += 512) {
                 if (random.nextBoolean()) {
-                    System.arraycopy(forced, sector, left, sector, Math.min(512, forced.length - sector));
+                    System.arraycopy(fsynced, sector, left, sector, Math.min(512, fsynced.length - sector));
                 }
             }
             Files.write(segment, left);
@@ -454,7 +454,7 @@ class LogTest {
         recover(new ArrayList<>());
 
         assertEquals(List.of(List.of(forcedEnd, end), List.of(end, end + LogFormat.MARK_BYTES)), recoveryDisk.writes);
-        assertEquals(1, recoveryDisk.forced);
+        assertEquals(1, recoveryDisk.fsynced);
     }
 
     @ParameterizedTest

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A dropped partition is gone at once and for good. After a crash at any point it is complete or gone, as was
+ * A dropped partition is gone at once and permanently. After a crash at any point it is complete or gone, as was
  * acknowledged.
  */
 @Tag("slow")

@@ -145,7 +145,7 @@ class ScrubTest {
         Thread thread = new Thread(scrub, "scrub");
         scrub.readAllNow();
         ScrubStatus status;
-        // All small files are written one after the other. So this lock stands for a disk that takes long to force one.
+        // All small files are written one after the other. So this lock stands for a disk that takes long to fsync one.
         synchronized (AtomicFile.class) {
             thread.start();
             await(() -> thread.getState() == Thread.State.BLOCKED, "the progress is not saved");

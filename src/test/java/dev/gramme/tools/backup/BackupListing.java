@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the whole content of a backup, one item per line. Each released program printed such a list for its own backup,
+ * Lists the whole content of a backup, one item per line. Each released version printed such a list for its own backup,
  * as with {@link Listing} for its data directories.
  */
 public final class BackupListing {

@@ -56,7 +56,7 @@ final class FakeBackupNode implements AutoCloseable {
     private final List<MerkleTree> trees;
     private final int valueBytes;
     private long counter;
-    /** How many pages it answers together; 0 if it runs an older program, which answers only single ones. */
+    /** How many pages it answers together; 0 if it runs an older version, which answers only single ones. */
     volatile int pagesTogether;
     /** Up to which fence it has purged tombstones. */
     volatile PurgeFence purgedFence = PurgeFence.NONE;

@@ -99,7 +99,7 @@ class AccessKeyResourceTest {
         assertEquals(404, ask("GET", "/v1/kv/carts/k", "other").status());
     }
 
-    /** Otherwise anybody could hold such a request ready until the cluster is closed. */
+    /** Otherwise anybody could hold such a request ready until the cluster is secured. */
     @Test
     void a_request_that_began_before_the_first_key_and_ends_after_it_adds_none() throws IOException {
         String body = "{\"name\":\"late\",\"rights\":[\"admin\"],\"buckets\":[\"*\"]}";
@@ -234,7 +234,7 @@ class AccessKeyResourceTest {
     }
 
     @Test
-    void the_audit_log_names_each_right_that_a_batch_lacked() throws Exception {
+    void the_audit_log_names_each_permission_that_a_batch_lacked() throws Exception {
         add("admin", Permission.READ, "carts");
         String operations = "["
                 + "{\"op\":\"get\",\"bucket\":\"carts\",\"key\":\"a\"},"

@@ -70,7 +70,7 @@ class DeleteOfMissingKeyTest {
     }
 
     @Test
-    void during_a_split_the_client_learns_that_nothing_was_deleted() {
+    void during_a_network_partition_the_client_learns_that_nothing_was_deleted() {
         node.nextGetEndsAs(SPLIT);
         Reply reply = delete(RequestOptions.DEFAULT);
         String body = new String((byte[]) reply.toResponse().getEntity(), StandardCharsets.UTF_8);

@@ -105,7 +105,7 @@ class DocumentWritesTest {
         return found[0];
     }
 
-    /** Changes both sides of a split, and heals it. */
+    /** Changes both sides of a network partition, and heals it. */
     private void changeOnBothSides(Runnable here, Runnable there) {
         five.lost = flight -> flight.from().equals(last) != flight.to().equals(last);
         here.run();
@@ -244,7 +244,7 @@ class DocumentWritesTest {
     }
 
     @Test
-    void changes_on_both_sides_of_a_split_give_one_document_with_a_new_etag() {
+    void changes_on_both_sides_of_a_network_partition_give_one_document_with_a_new_etag() {
         patch(first, ONE_MORE);
         String before = header(get(first), "ETag");
         changeOnBothSides(() -> patch(first, ONE_MORE), () -> patch(last, ONE_MORE));

@@ -56,7 +56,10 @@ class RepeatedDeletesTest {
         assertEquals(List.of("tea"), texts(three.get(node, KEY).visible()));
     }
 
-    /** A split has left the value with two fallbacks. When the client deletes the key, all owners say it is missing. */
+    /**
+     * A network partition has left the value with two fallbacks. When the client deletes the key, all owners say it is
+     * missing.
+     */
     @Test
     void the_last_write_wins_if_it_is_a_delete_and_a_hint_with_an_earlier_value_is_late() {
         MiniCluster five = new MiniCluster(5, 3);

@@ -181,7 +181,7 @@ class StrongBucketTest {
     }
 
     @Test
-    void conditions_on_fields_need_the_right_to_read() {
+    void conditions_on_fields_need_the_permission_to_read() {
         ProblemException refused = assertThrows(
                 ProblemException.class, () -> await(documents().patch(request(false), at(first), body(SELL))));
 

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** Table 2: clients that know the ring and ask an owner of the key, beside clients that ask any node. */
+/** Table 2: clients that know the ring and ask an owner of the key, compared with clients that ask any node. */
 final class CoordinationFigure {
     private static final int NODES = 6;
     private static final double PER_SECOND = 60;

@@ -35,7 +35,7 @@ final class DayFigure {
     }
 
     Figure draw() throws Exception {
-        List<LoadPeriod> forced = new ArrayList<>();
+        List<LoadPeriod> fsynced = new ArrayList<>();
         List<LoadPeriod> buffered = new ArrayList<>();
         try (TestCluster sync = cluster("sync");
                 TestCluster interval = cluster("interval");
@@ -45,16 +45,16 @@ final class DayFigure {
             ofInterval.come(new LoadPeriod("warm-up"), 4 * FEWEST, WARM_UP);
             for (int hour = 0; hour < HOURS; hour++) {
                 double busy = (1 - Math.cos(2 * Math.PI * hour / HOURS)) / 2;
-                forced.add(new LoadPeriod("hour " + hour + ", sync"));
-                ofSync.come(forced.getLast(), FEWEST * (1 + 3 * busy), HOUR);
+                fsynced.add(new LoadPeriod("hour " + hour + ", sync"));
+                ofSync.come(fsynced.getLast(), FEWEST * (1 + 3 * busy), HOUR);
                 buffered.add(new LoadPeriod("hour " + hour + ", interval"));
                 ofInterval.come(buffered.getLast(), FEWEST * (1 + 3 * busy), HOUR);
                 System.out.print(LoadPeriod.header()
-                        + forced.getLast().row()
+                        + fsynced.getLast().row()
                         + buffered.getLast().row());
             }
         }
-        double ratio = median(forced, LoadPeriod::putP999) / median(buffered, LoadPeriod::putP999);
+        double ratio = median(fsynced, LoadPeriod::putP999) / median(buffered, LoadPeriod::putP999);
         return new Figure(
                 "Latencies over a day (figures 4 and 5)",
                 String.format(
@@ -68,15 +68,15 @@ final class DayFigure {
 
                         Measured on two three-node clusters, with each hour compressed to %d seconds and %.0f to %.0f customers per second reading
                         and writing a cart. With so few requests, the p99.9 mostly reflects the shared machine's pauses.""",
-                        median(forced, LoadPeriod::getMean),
-                        median(forced, LoadPeriod::getP999),
-                        median(forced, LoadPeriod::putMean),
-                        median(forced, LoadPeriod::putP999),
+                        median(fsynced, LoadPeriod::getMean),
+                        median(fsynced, LoadPeriod::getP999),
+                        median(fsynced, LoadPeriod::putMean),
+                        median(fsynced, LoadPeriod::putP999),
                         ratio >= 1.1 ? String.format(Locale.ROOT, "%.1f times lower", ratio) : "no lower",
                         HOUR.toSeconds(),
                         FEWEST,
                         4 * FEWEST),
-                plots(forced, buffered));
+                plots(fsynced, buffered));
     }
 
     private TestCluster cluster(String durability) throws IOException {
@@ -89,20 +89,20 @@ final class DayFigure {
                 durability);
     }
 
-    private static Map<String, String> plots(List<LoadPeriod> forced, List<LoadPeriod> buffered) {
+    private static Map<String, String> plots(List<LoadPeriod> fsynced, List<LoadPeriod> buffered) {
         Map<String, String> plots = new LinkedHashMap<>();
         plots.put(
                 "day.svg",
                 plot("Reads and writes over a day")
-                        .line("writes, p99.9", points(forced, LoadPeriod::putP999))
-                        .line("reads, p99.9", points(forced, LoadPeriod::getP999))
-                        .line("writes, mean", points(forced, LoadPeriod::putMean))
-                        .line("reads, mean", points(forced, LoadPeriod::getMean))
+                        .line("writes, p99.9", points(fsynced, LoadPeriod::putP999))
+                        .line("reads, p99.9", points(fsynced, LoadPeriod::getP999))
+                        .line("writes, mean", points(fsynced, LoadPeriod::putMean))
+                        .line("reads, mean", points(fsynced, LoadPeriod::getMean))
                         .svg());
         plots.put(
                 "durability.svg",
                 plot("Writes at p99.9")
-                        .line("fsync first", points(forced, LoadPeriod::putP999))
+                        .line("fsync first", points(fsynced, LoadPeriod::putP999))
                         .line("fsync within 10 ms", points(buffered, LoadPeriod::putP999))
                         .svg());
         return plots;

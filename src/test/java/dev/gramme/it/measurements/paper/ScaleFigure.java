@@ -55,9 +55,9 @@ final class ScaleFigure {
         double[] millis = new double[RUNS];
         Ring after = before;
         for (int i = 0; i < RUNS; i++) {
-            long began = processorNanos();
+            long began = cpuNanos();
             after = Claim.change(before, more);
-            millis[i] = (processorNanos() - began) / 1e6;
+            millis[i] = (cpuNanos() - began) / 1e6;
         }
         RingDiff moves = RingDiff.between(before, after);
         Bytes ring = Placement.encoded(before);
@@ -80,7 +80,7 @@ final class ScaleFigure {
                 100.0 * moves.gained().size() / (partitions * Placement.REPLICAS));
     }
 
-    private static long processorNanos() {
+    private static long cpuNanos() {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 

@@ -48,7 +48,7 @@ public final class Circumstances {
         lostDisks.add(new LostDisk(new NodeId(node), nowNanos()));
     }
 
-    /** Records that some nodes ran a released program until now. */
+    /** Records that some nodes ran a released version until now. */
     public void recordUpgraded() {
         upgradedNanos = nowNanos();
     }
@@ -69,7 +69,7 @@ public final class Circumstances {
     /** Tells a history what happened between these times. */
     void addTo(History history, long fromNanos, long untilNanos) {
         if (fromNanos < upgradedNanos) {
-            history.recordMixedPrograms();
+            history.recordMixedVersions();
         }
         history.times().recordBound(0, 0, Long.MAX_VALUE);
         wrongClocks.forEach(clock -> history.times().recordBound(clock.errorMillis, clock.fromNanos, clock.untilNanos));

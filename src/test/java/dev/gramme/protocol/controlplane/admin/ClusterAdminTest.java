@@ -178,7 +178,7 @@ class ClusterAdminTest {
     private Proposal proposal() {
         Proposal proposal = agreement.topology().proposal();
         if (proposal == null) {
-            throw new AssertionError("no change is under way");
+            throw new AssertionError("no change is in progress");
         }
         return proposal;
     }

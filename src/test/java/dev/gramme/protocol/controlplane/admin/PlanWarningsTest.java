@@ -37,7 +37,7 @@ class PlanWarningsTest {
     }
 
     @Test
-    void a_plan_that_removes_half_of_the_members_warns_of_a_split_network() {
+    void a_plan_that_removes_half_of_the_members_warns_of_a_network_partition() {
         assertFalse(warnings(1).contains("during a network partition"));
         assertTrue(warnings(2).contains("during a network partition"));
     }

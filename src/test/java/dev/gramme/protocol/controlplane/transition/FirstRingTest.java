@@ -67,9 +67,9 @@ class FirstRingTest {
         assertThat(cluster.at(1).snapshot().ring().waitingFor()).isEmpty();
     }
 
-    /** The released program assumes its own zone for all members, and makes the ring at once. */
+    /** The released version assumes its own zone for all members, and makes the ring at once. */
     @Test
-    void a_new_cluster_of_one_zone_gets_the_same_ring_as_from_the_released_program() {
+    void a_new_cluster_of_one_zone_gets_the_same_ring_as_from_the_released_version() {
         cluster.start(2, Setup.USUAL.in("a", "a"));
         cluster.start(1, Setup.USUAL.in(RingMember.UNKNOWN_ZONE, "a"));
         cluster.start(3, Setup.USUAL.in(RingMember.UNKNOWN_ZONE, "a"));
@@ -79,7 +79,7 @@ class FirstRingTest {
     }
 
     @Test
-    void a_ring_made_by_members_with_the_released_program_is_adopted() {
+    void a_ring_made_by_members_with_the_released_version_is_adopted() {
         cluster.start(2, Setup.USUAL.in("a", "a"));
         cluster.start(3, Setup.USUAL.in("a", "a"));
         cluster.run(LONG_ENOUGH_MILLIS);

@@ -53,7 +53,7 @@ class PersistedTopologyCodecTest {
     }
 
     @Test
-    void the_topology_of_a_newer_program_is_refused_with_advice() {
+    void the_topology_of_a_newer_version_is_refused_with_advice() {
         byte[] newer = PersistedTopologyCodec.encode(changing());
         newer[0] = PersistedTopologyCodec.FORMAT + 1;
         String message =

@@ -18,7 +18,7 @@ class RingAgreementTest {
     }
 
     @Test
-    void members_agree_even_if_some_die_for_good() {
+    void members_agree_even_if_some_die_permanently() {
         assertAgreement(RingOperator.Hazards.DEATHS, 100_000);
     }
 

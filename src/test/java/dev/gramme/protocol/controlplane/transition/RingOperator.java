@@ -20,7 +20,7 @@ public final class RingOperator {
     private static final int MOST_PROCESSES = 8;
 
     /** The kinds of faults that may happen. */
-    public record Hazards(boolean goneForGood, boolean givenUpAlive, boolean wipedDisks, boolean fullDisks) {
+    public record Hazards(boolean gonePermanently, boolean givenUpAlive, boolean wipedDisks, boolean fullDisks) {
         public static final Hazards MILD = new Hazards(false, false, false, true);
         public static final Hazards DEATHS = new Hazards(true, false, false, true);
         public static final Hazards MISTAKES = new Hazards(true, true, false, false);
@@ -55,7 +55,7 @@ public final class RingOperator {
             case 1, 2, 3 -> world.heal();
             case 4, 5 -> crash(process);
             case 6, 7, 8, 9 -> {
-                if (!process.isUp() && !process.isGoneForGood) {
+                if (!process.isUp() && !process.isGonePermanently) {
                     process.start();
                 }
             }
@@ -77,8 +77,8 @@ public final class RingOperator {
             process.wipe();
             world.checks.probe("a disk was wiped");
         }
-        if (hazards.goneForGood() && othersWell && world.random.nextInt(3) == 0) {
-            process.isGoneForGood = true;
+        if (hazards.gonePermanently() && othersWell && world.random.nextInt(3) == 0) {
+            process.isGonePermanently = true;
         } else if (world.random.nextBoolean()) {
             process.start();
         }
@@ -90,7 +90,7 @@ public final class RingOperator {
      */
     private boolean canSpareOne() {
         return world.processes.values().stream()
-                .allMatch(p -> (!p.isGoneForGood && !p.isRemoved || !isNeededStill(p.id))
+                .allMatch(p -> (!p.isGonePermanently && !p.isRemoved || !isNeededStill(p.id))
                         && (!p.isUp()
                                 || p.topology().settled().version() == 0
                                 || Math.min(
@@ -129,8 +129,8 @@ public final class RingOperator {
     }
 
     /**
-     * An operator's mistake: the removed member is alive on the other side of a network split, where another operator
-     * commits a rival proposal.
+     * An operator's mistake: the removed member is alive on the other side of a network partition, where another
+     * operator commits a rival proposal.
      */
     private void giveUpOneThatIsCutOff() {
         RingProcess lost = world.any();
@@ -179,10 +179,10 @@ public final class RingOperator {
 
     private void giveUp(RingProcess at, NodeId any) {
         RingProcess node = world.processes.values().stream()
-                .filter(p -> p.isGoneForGood && isNeededStill(p.id))
+                .filter(p -> p.isGonePermanently && isNeededStill(p.id))
                 .findFirst()
                 .orElse(world.processes.getOrDefault(any, at));
-        if (!node.isGoneForGood && (!hazards.givenUpAlive() || node.isUp() || node.isRemoved || !canSpareOne())) {
+        if (!node.isGonePermanently && (!hazards.givenUpAlive() || node.isUp() || node.isRemoved || !canSpareOne())) {
             return;
         }
         node.isRemoved = true;
@@ -222,7 +222,7 @@ public final class RingOperator {
         world.lossPercent = 5;
         world.processes.values().forEach(process -> {
             process.fullDiskPercent = 0;
-            if (!process.isUp() && !process.isGoneForGood) {
+            if (!process.isUp() && !process.isGonePermanently) {
                 process.start();
             }
         });
@@ -245,7 +245,7 @@ public final class RingOperator {
     private void removeTheGone() {
         for (RingProcess gone : world.processes.values()) {
             RingProcess at = world.anyUp();
-            if (gone.isGoneForGood
+            if (gone.isGonePermanently
                     && at != null
                     && at.topology().requiredMembers().contains(gone.id)) {
                 gone.isRemoved = true;

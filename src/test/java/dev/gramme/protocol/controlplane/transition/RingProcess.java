@@ -38,9 +38,9 @@ public final class RingProcess {
     int bootId;
 
     /** The node never starts again. */
-    public boolean isGoneForGood;
+    public boolean isGonePermanently;
 
-    /** An operator has removed the node for good. */
+    /** An operator has removed the node permanently. */
     public boolean isRemoved;
 
     public int fullDiskPercent;

@@ -177,7 +177,7 @@ public final class RingSimulation {
         return up.isEmpty() ? null : up.get(random.nextInt(up.size()));
     }
 
-    /** Operators do not take a node for dead because of a network split, unless they err: {@link #believedDead}. */
+    /** Operators do not take a node for dead because of a network partition, unless they err: {@link #believedDead}. */
     public SortedMap<NodeId, Liveness> liveness() {
         TreeMap<NodeId, Liveness> liveness = new TreeMap<>();
         processes.forEach((id, process) ->

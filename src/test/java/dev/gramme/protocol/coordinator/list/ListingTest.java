@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists keys through a node, while owners differ, are silent, or run an older program. */
+/** Lists keys through a node, while owners differ, are silent, or run an older version. */
 class ListingTest {
     private static final Key KEY = Key.of("b", "key");
     private static final RequestOptions SLOPPY = MiniCluster.options(2, 2, false, 1_000);
@@ -271,7 +271,7 @@ class ListingTest {
 
     @ParameterizedTest(name = "upgraded owners: {0}")
     @ValueSource(ints = {0, 1})
-    void members_with_an_older_program_are_not_asked_and_the_answer_names_them(int upgraded) {
+    void members_with_an_older_version_are_not_asked_and_the_answer_names_them(int upgraded) {
         TreeMap<NodeId, Integer> older = new TreeMap<>();
         cluster.owners(KEY).stream().skip(upgraded).forEach(node -> older.put(node, 9));
         ClusterView view = cluster.view();

@@ -31,7 +31,7 @@ class RetriesOfLostWritesTest {
 
     @Test
     void a_reader_of_the_lost_write_replaces_its_retry_while_one_node_still_knows_the_write() {
-        CausalContext seen = readUnforced();
+        CausalContext seen = readUnsynced();
         three.stuckDisk = node -> false;
         crash(first);
         crash(second);
@@ -42,7 +42,7 @@ class RetriesOfLostWritesTest {
 
     @Test
     void a_retry_of_a_write_that_all_nodes_have_lost_becomes_a_sibling() {
-        CausalContext seen = readUnforced();
+        CausalContext seen = readUnsynced();
         three.stuckDisk = node -> false;
         three.ids.forEach(this::crash);
         PutOutcome.Written again = assertInstanceOf(PutOutcome.Written.class, three.put(second, put));
@@ -56,7 +56,7 @@ class RetriesOfLostWritesTest {
                 .versions();
     }
 
-    private CausalContext readUnforced() {
+    private CausalContext readUnsynced() {
         three.stuckDisk = node -> true;
         assertInstanceOf(PutOutcome.Indeterminate.class, three.put(first, put));
         var read = three.get(first, KEY).versions();
@@ -64,7 +64,7 @@ class RetriesOfLostWritesTest {
         return read.context();
     }
 
-    /** Drops the writes that were not forced, and starts the node as a new actor. */
+    /** Drops the writes that were not fsynced, and starts the node as a new actor. */
     private void crash(NodeId node) {
         MemoryDisk disk = three.disks.get(node);
         disk.apply(new Mutation.DropPartition(three.ring.partitionOf(KEY)));

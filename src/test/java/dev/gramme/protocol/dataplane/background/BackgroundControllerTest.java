@@ -33,7 +33,7 @@ class BackgroundControllerTest {
     @ParameterizedTest
     @ValueSource(doubles = {20, 200, 5_000})
     @Tag("slow")
-    void beside_any_load_the_99th_percentile_does_not_double(double clients) {
+    void under_any_load_the_99th_percentile_does_not_double(double clients) {
         machine.clients(clients, 0.3).pass(60);
         long quiet = machine.p99();
         machine.pass(60, transfer);
@@ -128,7 +128,7 @@ class BackgroundControllerTest {
     }
 
     @Test
-    void the_rate_beside_clients_does_not_rise_while_there_are_none() {
+    void the_rate_allowed_with_clients_does_not_rise_while_there_are_none() {
         machine.clients(200, 0.3).pass(60);
         machine.clients(0, 0).pass(180, transfer);
         machine.clients(200, 0.3).pass(0.1, transfer);
@@ -294,7 +294,7 @@ class BackgroundControllerTest {
     }
 
     @Test
-    void a_transfer_goes_on_beside_files_that_are_written_without_waiting() {
+    void a_transfer_continues_while_files_are_written_without_waiting() {
         machine.clients(200, 0.99).pass(60);
         BackgroundBudget files = controller.of(BackgroundWork.CHECKPOINTS);
         LongConsumer checkpoint = now -> {
@@ -303,8 +303,8 @@ class BackgroundControllerTest {
             }
         };
         double alone = machine.pass(20, transfer);
-        double beside = machine.pass(20, transfer, checkpoint);
-        assertTrue(beside > 0.5 * alone, beside + " bytes instead of " + alone);
+        double shared = machine.pass(20, transfer, checkpoint);
+        assertTrue(shared > 0.5 * alone, shared + " bytes instead of " + alone);
     }
 
     @Test

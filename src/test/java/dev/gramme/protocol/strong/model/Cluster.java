@@ -105,8 +105,8 @@ final class Cluster {
         switch (message) {
             case Ask ask -> {
                 if (owner.serves(ask) && owner.vote(ask)) {
-                    if (!breaks(Rule.ANSWERS_ARE_FORCED)) {
-                        owner.force();
+                    if (!breaks(Rule.ANSWERS_ARE_FSYNCED)) {
+                        owner.fsync();
                     }
                     if (owner.isCountedFor(ask)) {
                         coordinator(ask.from()).answered(ask, owner);
@@ -203,7 +203,7 @@ final class Cluster {
                     ring, slot, Math.max(purge.fence(), slot.promised().time()) + 1);
             confirmed = 0;
         }
-        owner.force();
+        owner.fsync();
         confirmed |= Rings.only(owner.id);
         if (confirmed == ring.owners || (breaks(Rule.ALL_OWNERS_CONFIRM_A_PURGE) && ring.isMajority(confirmed))) {
             owners.stream().filter(each -> ring.hasOwner(each.id)).forEach(each -> each.adoptFence(purge.fence()));

@@ -139,14 +139,14 @@ final class Coordinator {
             if (!hasOwn || !cluster.isSettled(voters, current.answers()::get)) {
                 return false;
             }
-            own.force();
+            own.fsync();
         }
-        // The mutant forces its own vote only if the majority needs it.
-        if (step != Step.LOOK && (Rings.contains(voters, own.id) || !cluster.breaks(Rule.THE_OWN_VOTE_IS_FORCED))) {
+        // The mutant fsyncs its own vote only if the majority needs it.
+        if (step != Step.LOOK && (Rings.contains(voters, own.id) || !cluster.breaks(Rule.THE_OWN_VOTE_IS_FSYNCED))) {
             if (!current.answers().containsKey(own.id)) {
                 return false;
             }
-            own.force();
+            own.fsync();
         }
         Version found = cluster.found(voters, current.answers()::get);
         if (step == Step.PREPARE) {

@@ -12,10 +12,10 @@ final class Owner {
     final int id;
     private final Cluster cluster;
 
-    /** As the node sees it. A crash puts {@link #forced} in its place. */
+    /** As the node sees it. A crash puts {@link #fsynced} in its place. */
     private Slot slot = Slot.EMPTY;
 
-    private Slot forced = Slot.EMPTY;
+    private Slot fsynced = Slot.EMPTY;
     private int floor;
     private int fence;
     private boolean isComplete = true;
@@ -33,7 +33,7 @@ final class Owner {
     Owner copyFor(Cluster other) {
         Owner copy = new Owner(id, other);
         copy.slot = slot;
-        copy.forced = forced;
+        copy.fsynced = fsynced;
         copy.floor = floor;
         copy.fence = fence;
         copy.isComplete = isComplete;
@@ -44,7 +44,7 @@ final class Owner {
     }
 
     List<Object> state() {
-        return List.of(slot, forced, floor, fence, isComplete, phase, isPhaseForgotten, fetched);
+        return List.of(slot, fsynced, floor, fence, isComplete, phase, isPhaseForgotten, fetched);
     }
 
     Slot slot() {
@@ -107,7 +107,7 @@ final class Owner {
         return isComplete || !isGaining() || ask.countsIncomplete();
     }
 
-    /** Returns whether it agrees. The vote is not forced yet. */
+    /** Returns whether it agrees. The vote is not fsynced yet. */
     boolean vote(Ask ask) {
         Ballot ballot = ask.ballot();
         if (ask.step() == Step.LOOK) {
@@ -126,8 +126,8 @@ final class Owner {
         return true;
     }
 
-    void force() {
-        forced = slot;
+    void fsync() {
+        fsynced = slot;
     }
 
     // Copies and purges.
@@ -166,20 +166,20 @@ final class Owner {
                 slot = Slot.EMPTY;
             }
             floor = Math.max(floor, forget.fence());
-            force();
+            fsync();
         }
     }
 
     // Faults, rebuilds and transfers.
 
     void crash() {
-        slot = forced;
+        slot = fsynced;
         fetched = 0;
     }
 
     /** The file of the partition is damaged. The node keeps its rings. */
     void loseFile() {
-        forced = Slot.EMPTY;
+        fsynced = Slot.EMPTY;
         isComplete = false;
         crash();
     }
@@ -209,7 +209,7 @@ final class Owner {
             }
             merge(peer.slot);
             floor = breaks(Rule.A_REBUILD_BRINGS_THE_FLOOR) ? floor : Math.max(floor, peer.floor);
-            force();
+            fsync();
             fetched |= Rings.only(peer.id);
             isComplete |= !mustStayIncomplete()
                     && (hasFetchedAll() || (!isGaining() && breaks(Rule.A_REBUILD_ASKS_ALL_OWNERS)));

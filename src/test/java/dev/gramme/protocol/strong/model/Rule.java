@@ -6,7 +6,7 @@ enum Rule {
 
     PROMISES_ARE_KEPT,
     AN_ACCEPT_IS_A_PROMISE,
-    ANSWERS_ARE_FORCED,
+    ANSWERS_ARE_FSYNCED,
     /** A proposer skips the Prepare only for a ballot of its present actor. */
     ONLY_ITS_ACTOR_CONTINUES_A_BALLOT,
     A_RESTART_CHANGES_THE_ACTOR(9_222),
@@ -25,8 +25,8 @@ enum Rule {
     /** A node proposes only if it is an owner by its settled ring. */
     ONLY_SETTLED_OWNERS_PROPOSE,
     THE_OWN_VOTE_COMES_FIRST,
-    /** The proposer forces its own vote even if the other owners are a majority without it. */
-    THE_OWN_VOTE_IS_FORCED,
+    /** The proposer fsyncs its own vote even if the other owners are a majority without it. */
+    THE_OWN_VOTE_IS_FSYNCED,
     /** Only a node that may propose looks, and its own slot is the first of the majority. */
     A_LOOK_BEGINS_AT_AN_OWNER,
 

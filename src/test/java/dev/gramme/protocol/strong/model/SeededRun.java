@@ -111,7 +111,7 @@ final class SeededRun {
             case SETTLE -> cluster.settle(owner);
             case CRASH -> {
                 if (random.nextInt(4) == 0) {
-                    owner.force();
+                    owner.fsync();
                 }
                 cluster.crash(owner);
             }

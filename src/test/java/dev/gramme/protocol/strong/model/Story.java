@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Story {
     static final Map<Rule, Consumer<Story>> BY_RULE = Map.ofEntries(
-            Map.entry(Rule.THE_OWN_VOTE_IS_FORCED, Story::theProposerCrashesDuringARebuild),
+            Map.entry(Rule.THE_OWN_VOTE_IS_FSYNCED, Story::theProposerCrashesDuringARebuild),
             Map.entry(Rule.A_LOOK_BEGINS_AT_AN_OWNER, Story::aLookCountsALostVote),
             Map.entry(Rule.ONLY_SETTLED_DELETES_ARE_PURGED, Story::anUndecidedDeleteIsPurged),
             Map.entry(Rule.ONLY_SETTLED_OWNERS_PROPOSE, Story::aRebuildMissesTheProposer),

@@ -18,7 +18,7 @@ final class PurgeModel {
     private static final int STEPS = 2_500;
     private static final int HEALING_ROUNDS = 40;
 
-    /** The faults beside lost, duplicated and late messages. */
+    /** The faults other than lost, duplicated and late messages. */
     enum Trouble {
         NONE,
         RESTARTS,

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Checks that siblings are concurrent, in every read and in the final states: no version stands beside one whose writer
+ * Checks that siblings are concurrent, in every read and in the final states: no version coexists with one whose writer
  * had seen it, no write is its own sibling, and a last-write-wins key has one version. {@link
  * AcknowledgedWritesSurvive} checks that no sibling is missing.
  *

@@ -104,7 +104,7 @@ class PageClientTest {
     }
 
     @Test
-    void an_older_program_gets_each_request_alone() throws Exception {
+    void an_older_version_gets_each_request_alone() throws Exception {
         askForAll(false);
         assertThat(node.asked).hasSize(REQUESTS);
     }

@@ -20,8 +20,8 @@ import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A network split separates all three owners of a key, which hold a value, from the other two nodes. */
-class DeletesInNetworkSplitTest {
+/** A network partition separates all three owners of a key, which hold a value, from the other two nodes. */
+class DeletesInNetworkPartitionTest {
     private final MiniCluster five = new MiniCluster(5, 3);
 
     private NodeId cutOff(Key key) {

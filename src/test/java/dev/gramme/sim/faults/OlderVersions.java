@@ -20,12 +20,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that run a released program, as during a rolling upgrade. Such a node is this program, except that it sends
- * no message that the released one does not know, and takes all others for as old as itself. So it uses nothing that
- * came later.
+ * The nodes that run a released version, as during a rolling upgrade. Such a node runs this version, except that it
+ * sends no message that the released one does not know, and takes all others for as old as itself. So it uses nothing
+ * that came later.
  */
-public final class OlderPrograms {
-    /** The newest message formats of the released programs, except for the one that this build has too. */
+public final class OlderVersions {
+    /** The newest message formats of the released versions, except for the one that this build has too. */
     private static final List<Integer> RELEASED = Stream.of(MessageCodec.RELEASED_FORMAT, 12, 13, 14, 15, 16)
             .filter(format -> format < MessageCodec.FORMAT)
             .toList();
@@ -35,7 +35,7 @@ public final class OlderPrograms {
 
     private final boolean isMixed;
 
-    public OlderPrograms(Scenario scenario, List<NodeId> nodes, Randomness dice) {
+    public OlderVersions(Scenario scenario, List<NodeId> nodes, Randomness dice) {
         this.isMixed = scenario.has(Fault.ROLLING_UPGRADE);
         if (isMixed) {
             List<Integer> able = RELEASED.stream()
@@ -56,12 +56,12 @@ public final class OlderPrograms {
         return new ArrayList<>(formats.keySet());
     }
 
-    /** Gives the node the present program from its next start on. */
+    /** Gives the node the current version from its next start on. */
     void upgrade(NodeId node) {
         formats.remove(node);
     }
 
-    /** Returns the view with the formats that the node's program believes the others to understand. */
+    /** Returns the view with the formats that the node's version believes the others to understand. */
     public ClusterView seenBy(NodeId self, ClusterView view) {
         if (!isMixed) {
             return view;
@@ -125,7 +125,7 @@ public final class OlderPrograms {
                 m.accessKeys());
     }
 
-    /** Returns the context that clients get. While programs differ, it has to be one that each of them understands. */
+    /** Returns the context that clients get. While versions differ, it has to be one that each of them understands. */
     public CausalContext forClients(CausalContext context) {
         return allUnderstand(Formats.RANGES) ? context : context.vector();
     }

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.Test;
  * meanwhile reach all members afterwards, without seeds.
  */
 @Tag("slow")
-class ShortNetworkSplitTest {
+class ShortNetworkPartitionTest {
     private static final int SEEDS = 8;
 
     @Test
-    void a_member_restarted_during_the_split_is_up_for_all() {
+    void a_member_restarted_during_the_network_partition_is_up_for_all() {
         for (int seed = 0; seed < SEEDS; seed++) {
             ControlCluster cluster = cutInHalves(seed);
             cluster.kill(4);
@@ -34,7 +34,7 @@ class ShortNetworkSplitTest {
     }
 
     @Test
-    void a_disk_that_filled_up_during_the_split_is_full_for_all() {
+    void a_disk_that_filled_up_during_the_network_partition_is_full_for_all() {
         for (int seed = 0; seed < SEEDS; seed++) {
             ControlCluster cluster = cutInHalves(seed);
             cluster.at(4).handle(new ControlEvent.SelfChanged(true, false));

@@ -9,16 +9,16 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The released programs. Their own classes, and those that Quarkus generated for them, are kept as fixtures; the
- * libraries come from this build. A released program runs on the JVM even if this build is a native binary.
+ * The released versions. Their own classes, and those that Quarkus generated for them, are kept as fixtures; the
+ * libraries come from this build. A released version runs on the JVM even if this build is a native binary.
  *
- * <p>A library with a newer version replaces the older one. If a released program ever fails with a newer library,
+ * <p>A library with a newer version replaces the older one. If a released version ever fails with a newer library,
  * add the old one to the fixture.
  */
-public final class ReleasedProgram {
+public final class ReleasedBuild {
     private static final Path LIBRARIES = Path.of("target/quarkus-app/lib");
 
-    private ReleasedProgram() {}
+    private ReleasedBuild() {}
 
     /** Unpacks the program below {@code directory}. */
     public static Program.Build unpack(Release release, Path directory) throws IOException {
@@ -39,7 +39,7 @@ public final class ReleasedProgram {
             List<Path> found =
                     all.filter(file -> artifact(file).equals(name)).sorted().toList();
             if (found.isEmpty()) {
-                throw new AssertionError("the released program needs " + library
+                throw new AssertionError("the released version needs " + library
                         + ", which this build does not have: put it into program.zip of the fixtures");
             }
             return found.getFirst();

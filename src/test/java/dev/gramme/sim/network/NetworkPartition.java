@@ -5,16 +5,17 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Cuts some nodes off from all others. Messages pass neither way, or only towards {@code side} if the split is one-way.
+ * Cuts some nodes off from all others. Messages pass neither way, or only towards {@code side} if the network partition
+ * is one-way.
  *
- * @param stalled whether messages across the split arrive in order when it ends; otherwise they are lost
+ * @param stalled whether messages across the network partition arrive in order when it ends; otherwise they are lost
  */
-public record NetworkSplit(SortedSet<NodeId> side, boolean oneWay, boolean stalled) {
-    public NetworkSplit {
+public record NetworkPartition(SortedSet<NodeId> side, boolean oneWay, boolean stalled) {
+    public NetworkPartition {
         side = new TreeSet<>(side);
     }
 
-    public NetworkSplit(SortedSet<NodeId> side, boolean oneWay) {
+    public NetworkPartition(SortedSet<NodeId> side, boolean oneWay) {
         this(side, oneWay, false);
     }
 
