@@ -10,13 +10,25 @@
   <properties>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+
+    <!-- The values for -Dquick. Otherwise the profile "checks" overrides them. -->
+    <checks.enabled>false</checks.enabled>
+    <start-cache.skip>true</start-cache.skip>
+    <!-- Warnings don't fail the build, and take most of Error Prone's time. Clear this property to see them. -->
+    <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
+    <!-- Only -Pall runs Error Prone on the tests, because that takes half a minute. -->
+    <error-prone.tests></error-prone.tests>
+
+    <!-- Quarkus adds its own JVM flags for the tests to this property. -->
     <argLine></argLine>
-    <!-- Without H2's own assertions, as in a node: they fail on damaged pages, and in stores that are being closed.
-         The serial collector takes the least CPU time, and so does a compiler that inlines less. -->
+    <!-- Extra JVM flags for the tests that -Dtest selects. -->
+    <selected.jvm></selected.jvm>
+    <!-- H2's assertions are off, as in production, because they fail on damaged pages and in stores that are closing.
+         The serial collector and reduced inlining save CPU time. -->
     <test.jvm>-da:org.h2... -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m -XX:FreqInlineSize=50</test.jvm>
     <!-- In short tests, the optimising compiler takes more CPU time than it saves. -->
     <short.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</short.jvm>
-    <!-- The short suite leaves out the tests that are tagged "slow", draws fewer seeds, and starts one real cluster. -->
+    <!-- The short suite skips tests tagged "slow", uses fewer seeds, and starts only one real cluster. -->
     <simulator.jvm>${short.jvm}</simulator.jvm>
     <test.excluded-tags>slow</test.excluded-tags>
     <test.seeds>-Dsimulation.seeds=8 -Dsimulation.loss.seeds=2 -Ddocument.seeds=30 -Dmodel.seeds=50 -Dregister.seeds=500 -Dparser.seeds=400 -Dring.seeds=10 -Dupdate.seeds=30 -Dsimulation.keys.seeds=3 -Dstorage.crashes=3 -Dstorage.powerFailures=4</test.seeds>
@@ -25,6 +37,7 @@
     <skipTests>false</skipTests>
     <it.jvm></it.jvm>
     <it.forks>1</it.forks>
+
     <quarkus.platform.group-id>io.quarkus.platform</quarkus.platform.group-id>
     <quarkus.platform.artifact-id>quarkus-bom</quarkus.platform.artifact-id>
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
@@ -34,41 +47,61 @@
     <exec-plugin.version>3.6.2</exec-plugin.version>
     <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
+    <resources-plugin.version>3.4.0</resources-plugin.version>
     <cyclonedx-plugin.version>2.9.1</cyclonedx-plugin.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <error-prone.version>2.50.0</error-prone.version>
-    <!-- Warnings fail no build, and take most of the time of Error Prone. To see them, set this property to nothing. -->
-    <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
     <nullaway.version>0.14.3</nullaway.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
-    <jacoco.version>0.8.15</jacoco.version>
-    <pitest.version>1.30.0</pitest.version>
-    <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
-    <!-- Else a native executable can't ask https://, nor serve it. -->
+
+    <!-- The native executable needs this for HTTPS, as a client and as a server. -->
     <quarkus.ssl.native>true</quarkus.ssl.native>
-    <!-- Else it can't import files of Windows code pages. -->
+    <!-- Lets the native executable import files in Windows code pages. -->
     <quarkus.native.add-all-charsets>true</quarkus.native.add-all-charsets>
-    <!-- What native-image is told beside what Quarkus tells it. In this order:
-         H2 allocates off-heap memory in a static initialiser; native-image can't keep that in the image heap.
-         Quarkus and the JDK read in static initialisers what the server command sets before Quarkus starts: in an
-         image these run at build time.
-         File names are written as the builder's locale says, whatever the locale at run time; the builder sees no
-         other variables than those given here.
-         The heap is a quarter of the machine, as the launcher has it on the JVM; native-image's own default is 80%.
-         A node without memory ends, as on the JVM, and is started again.
-         Without a JIT compiler, Netty's object pools cost more than new objects. -->
-    <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-J-Djdk.http.auth.tunneling.disabledSchemes=none,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,-J-Dio.netty.recycler.maxCapacityPerThread=0,${native.cpu},${native.gc},${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
-    <!-- See the profile native-aes. -->
+    <!-- Extra arguments for native-image. Quarkus splits them at the commas, and trims the whitespace. -->
+    <native.build-args>
+      <!-- H2 allocates off-heap memory in a static initialiser, and that can't be stored in the image heap. -->
+      --initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,
+      <!-- The server command sets these on the JVM. Static initialisers read them, which here run at build time. -->
+      -J-Dvertx.disableURIValidation=true,
+      -J-Djdk.tls.rejectClientInitiatedRenegotiation=true,
+      -J-Dsun.net.inetaddr.ttl=2,
+      -J-Djdk.http.auth.tunneling.disabledSchemes=none,
+      <!-- The builder's locale fixes the encoding of file names, and the builder does not inherit the environment. -->
+      -ELC_ALL=C.UTF-8,
+      <!-- As on the JVM, the heap gets 25% of the memory (the default is 80%), and a node exits when it runs out. -->
+      -R:MaximumHeapSizePercent=25,
+      -H:+UnlockExperimentalVMOptions,
+      -R:+ExitOnOutOfMemoryError,
+      <!-- Without a JIT compiler, Netty's object pools cost more than allocation. -->
+      -J-Dio.netty.recycler.maxCapacityPerThread=0,
+      ${native.cpu},
+      ${native.gc},
+      ${native.optimisation},
+      -H:-UnlockExperimentalVMOptions
+    </native.build-args>
+    <!-- The profile native-aes overrides this on x86-64. -->
     <native.cpu>-J-Dnative.aes=false</native.cpu>
     <!-- Enables runtime.graal.NativeGcPolicy. An object is promoted when it survives its second collection. -->
-    <native.gc>-J-Dnative.short-pauses=true,-H:InitialCollectionPolicy=Proportionate,-H:MaxSurvivorSpaces=1,-R:MaximumYoungGenerationSizePercent=10</native.gc>
-    <!-- GraalVM Community and Mandrel inline only trivial methods, which by default leaves out even String.charAt.
-         They also do not prefetch the memory for new objects by default. The last five options leave out padding and
-         copies of loops, because the code of a request hardly fits into the CPU's caches.
-         -Dnative.optimisation=-Ob builds a slower executable in half the time. -->
-    <native.optimisation>-O3,-H:MaxNodesInTrivialMethod=70,-H:MaxInvokesInTrivialMethod=3,-H:MaxNodesInTrivialLeafMethod=150,-H:AllocatePrefetchStyle=1,-H:AllocatePrefetchInstr=1,-H:AllocatePrefetchDistance=512,-H:-UseBranchesWithin32ByteBoundary,-H:-LoopPeeling,-H:-LoopUnswitch,-H:LoopHeaderAlignment=0,-H:IsolatedLoopHeaderAlignment=0</native.optimisation>
+    <native.gc>
+      -J-Dnative.short-pauses=true,
+      -H:InitialCollectionPolicy=Proportionate,
+      -H:MaxSurvivorSpaces=1,
+      -R:MaximumYoungGenerationSizePercent=10
+    </native.gc>
+    <!-- -Dnative.optimisation=-Ob builds a slower executable in half the time. -->
+    <native.optimisation>
+      -O3,
+      <!-- GraalVM Community and Mandrel inline only trivial methods, which by default excludes even String.charAt. -->
+      -H:MaxNodesInTrivialMethod=70, -H:MaxInvokesInTrivialMethod=3, -H:MaxNodesInTrivialLeafMethod=150,
+      <!-- By default they don't prefetch the memory for new objects. -->
+      -H:AllocatePrefetchStyle=1, -H:AllocatePrefetchInstr=1, -H:AllocatePrefetchDistance=512,
+      <!-- Avoid padding and duplicated loops, because the request path barely fits into the CPU's caches. -->
+      -H:-UseBranchesWithin32ByteBoundary, -H:-LoopPeeling, -H:-LoopUnswitch,
+      -H:LoopHeaderAlignment=0, -H:IsolatedLoopHeaderAlignment=0
+    </native.optimisation>
   </properties>
 
   <dependencyManagement>
@@ -93,7 +126,7 @@
     <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-smallrye-openapi</artifactId></dependency>
     <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-picocli</artifactId></dependency>
     <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-tls-registry</artifactId></dependency>
-    <!-- Without gRPC, which would put all of protobuf into a native image: see http.tracing.OtlpExport. -->
+    <!-- Excludes gRPC, which would add all of protobuf to the native image. See http.tracing.OtlpExport. -->
     <dependency>
       <groupId>io.quarkus</groupId><artifactId>quarkus-opentelemetry</artifactId>
       <exclusions>
@@ -115,7 +148,7 @@
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId></dependency>
-    <!-- For S3. AWS's own client would add a fifth to the native image, and much more to the time of its build. -->
+    <!-- For S3. AWS's own client would make the native image a fifth larger, and its build much slower. -->
     <dependency>
       <groupId>com.github.davidmoten</groupId>
       <artifactId>aws-lightweight-client-java</artifactId>
@@ -173,13 +206,13 @@
         <artifactId>quarkus-maven-plugin</artifactId>
         <version>${quarkus.platform.version}</version>
         <extensions>true</extensions>
-        <!-- For quarkus:dev, as the server command sets it. -->
+        <!-- For quarkus:dev, which bypasses the server command that normally sets this. -->
         <configuration><jvmArgs>-Dvertx.disableURIValidation=true</jvmArgs></configuration>
         <executions>
           <execution><goals><goal>build</goal><goal>generate-code</goal><goal>generate-code-tests</goal></goals></execution>
         </executions>
       </plugin>
-      <!-- The command line uses the Java client. Its sources are compiled here too, so nothing must be installed first. -->
+      <!-- The command line uses the Java client. Compiling its sources here avoids having to install it first. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>
@@ -220,12 +253,12 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${surefire-plugin.version}</version>
         <configuration>
-          <argLine>@{argLine} ${test.jvm}</argLine>
+          <argLine>@{argLine} ${selected.jvm} ${test.jvm}</argLine>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
-            <!-- As the server command sets it. -->
+            <!-- In production, the server command sets this. -->
             <vertx.disableURIValidation>true</vertx.disableURIValidation>
-            <!-- As a native build sets it. The process tests on the JVM run without it. -->
+            <!-- Matches the native build. Process tests on the JVM run without it. -->
             <native.aes>true</native.aes>
           </systemPropertyVariables>
         </configuration>
@@ -235,25 +268,65 @@
         <version>${surefire-plugin.version}</version>
         <executions><execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution></executions>
         <configuration>
-          <!-- By default one class at a time: on two cores, the nodes of two busy clusters take each other for dead. -->
+          <!-- One class at a time by default: on two cores, two busy clusters cause false failure detections. -->
           <forkCount>${it.forks}</forkCount>
           <runOrder>alphabetical</runOrder>
-          <!-- Tests read damaged files as a node does, which runs without H2's own assertions. -->
+          <!-- H2's assertions are off, as in production, because some tests read damaged files. -->
           <argLine>@{argLine} -da:org.h2... ${it.jvm}</argLine>
           <systemPropertyVariables>
             <native.image.path>${project.build.directory}/${project.build.finalName}-runner</native.image.path>
+            <start-cache.skip>${start-cache.skip}</start-cache.skip>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <!-- Marks a build without the linters, for the profile checks-after-quick. -->
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <version>${resources-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>mark-unchecked</id>
+            <phase>generate-sources</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <skip>${checks.enabled}</skip>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <resources>
+                <resource><directory>.config</directory><includes><include>compiled-without-checks</include></includes></resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
+    <pluginManagement>
+      <plugins>
+        <!-- For releases: cyclonedx:makeBom lists the shipped libraries and their licences in target/bom.json. -->
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>${cyclonedx-plugin.version}</version>
+          <configuration>
+            <projectType>application</projectType>
+            <outputFormat>json</outputFormat>
+            <includeProvidedScope>false</includeProvidedScope>
+            <includeLicenseText>true</includeLicenseText>
+          </configuration>
+        </plugin>
+      </plugins>
+    </pluginManagement>
   </build>
 
   <profiles>
-    <!-- Everything that judges the code rather than builds it. On by default; -Dquick leaves it out. -->
+    <!-- The format check, the linters, and the start cache in target/quarkus-app. -Dquick skips them all. -->
     <profile>
       <id>checks</id>
       <activation><property><name>!quick</name></property></activation>
+      <properties>
+        <checks.enabled>true</checks.enabled>
+        <start-cache.skip>${quarkus.native.enabled}</start-cache.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -268,7 +341,7 @@
               </java>
             </configuration>
             <executions>
-              <!-- Before the tests, so that a wrong format is told in the first minute; after compiling, so that it is not in the way while writing. -->
+              <!-- Runs after compilation, so that compiler errors come first, and before the tests, to fail early. -->
               <execution><id>format</id><phase>process-test-classes</phase><goals><goal>check</goal></goals></execution>
             </executions>
           </plugin>
@@ -276,21 +349,35 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <executions>
               <execution>
-                <!-- Main code only. The exports that Error Prone needs are in .mvn/jvm.config. -->
+                <!-- The module exports that Error Prone needs are in .mvn/jvm.config. -->
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs>
-                    <!-- Comments may name only what is there. -->
+                    <!-- Rejects broken references in Javadoc. -->
                     <arg>-Xdoclint:reference/private</arg>
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
-                    <!-- JDK 21's javac reads type-use annotations from class files only when told so. -->
+                    <!-- JDK 21's javac needs this to read type-use annotations from class files. -->
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                     <arg>-Xplugin:ErrorProne ${error-prone.warnings} -Xep:MissingSummary:OFF -Xep:DoNotCallSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.gramme -XepOpt:NullAway:JSpecifyMode=true</arg>
                   </compilerArgs>
                   <annotationProcessorPaths>
                     <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
                     <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>${error-prone.tests}</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
                   </annotationProcessorPaths>
                 </configuration>
               </execution>
@@ -332,61 +419,20 @@
               </execution>
             </executions>
           </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- Without -Dtest, the tests run in three groups. A test that -Dtest names runs with all its seeds, even if it is slow. -->
-    <profile>
-      <id>test-groups</id>
-      <activation><property><name>!test</name></property></activation>
-      <properties>
-        <rest.tests>dev/gramme/http/*Test.java, dev/gramme/http/access/*Test.java, dev/gramme/http/rest/**/*Test.java, **/LogSetupTest.java, **/UnusedInstrumentationTest.java</rest.tests>
-        <simulator.tests>dev/gramme/sim/**/*Test.java, **/*ModelTest.java, **/RingAgreementTest.java, **/RingMutantsTest.java</simulator.tests>
-      </properties>
-      <build>
-        <plugins>
+          <!-- Runs after quarkus:build, because plugins of the same phase run in the order of their declaration. -->
           <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration><excludedGroups>${test.excluded-tags}</excludedGroups></configuration>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>${exec-plugin.version}</version>
             <executions>
-              <!-- Unit tests, in two processes. -->
               <execution>
-                <id>default-test</id>
+                <id>start-cache</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
                 <configuration>
-                  <argLine>@{argLine} ${test.jvm} ${short.jvm} ${test.seeds}</argLine>
-                  <forkCount>2</forkCount>
-                  <runOrder>alphabetical</runOrder>
-                  <excludes>
-                    <exclude>**/*$*</exclude>
-                    <exclude>${rest.tests}</exclude>
-                    <exclude>${simulator.tests}</exclude>
-                  </excludes>
-                </configuration>
-              </execution>
-              <!-- These share one process and one application, which would otherwise start anew for each class. -->
-              <execution>
-                <id>rest-test</id>
-                <phase>test</phase>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <argLine>@{argLine} ${test.jvm} ${short.jvm} ${test.seeds}</argLine>
-                  <includes><include>${rest.tests}</include></includes>
-                </configuration>
-              </execution>
-              <!-- These share no state and read no clock. They run on all cores in one process, which compiles their code once. -->
-              <execution>
-                <id>simulator-test</id>
-                <phase>test</phase>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <skipTests>${simulator.skip}</skipTests>
-                  <argLine>@{argLine} ${test.jvm} ${simulator.jvm} ${test.seeds}</argLine>
-                  <includes><include>${simulator.tests}</include></includes>
-                  <systemPropertyVariables>
-                    <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-                    <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
-                  </systemPropertyVariables>
+                  <skip>${start-cache.skip}</skip>
+                  <executable>${project.basedir}/src/main/packages/start-cache.sh</executable>
+                  <arguments><argument>${java.home}</argument><argument>${project.build.directory}/quarkus-app</argument></arguments>
                 </configuration>
               </execution>
             </executions>
@@ -395,112 +441,7 @@
       </build>
     </profile>
 
-    <!-- The process tests leave the cores to the nodes. Measurements are chosen by -Dit.test, and keep both compilers. -->
-    <profile>
-      <id>process-tests</id>
-      <activation><property><name>!it.test</name></property></activation>
-      <properties><it.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</it.jvm></properties>
-    </profile>
-
-    <!-- Runs the tests that -Dtest names as the short suite does, but with only four simulations. -->
-    <profile>
-      <id>core</id>
-      <properties>
-        <argLine>${short.jvm} ${test.seeds} -Dsimulation.seeds=4</argLine>
-        <excludedGroups>slow</excludedGroups>
-        <forkCount>2</forkCount>
-      </properties>
-    </profile>
-
-    <!-- Every test with all its seeds, instead of the short suite. -->
-    <profile>
-      <id>all</id>
-      <properties>
-        <simulator.jvm></simulator.jvm>
-        <test.excluded-tags></test.excluded-tags>
-        <test.seeds></test.seeds>
-        <it.test>*IT</it.test>
-      </properties>
-    </profile>
-
-    <!-- Error Prone for the tests too. The launcher adds it to the full suite; the short one saves the half minute. -->
-    <profile>
-      <id>lint-tests</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <compilerArgs>
-                    <arg>-XDcompilePolicy=simple</arg>
-                    <arg>--should-stop=ifError=FLOW</arg>
-                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne ${error-prone.warnings}</arg>
-                  </compilerArgs>
-                  <annotationProcessorPaths>
-                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-                  </annotationProcessorPaths>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- Which lines the tests reach, in target/site/jacoco: ./mvnw -Pall -Dcoverage verify. The simulator takes longer with it. -->
-    <profile>
-      <id>coverage</id>
-      <activation><property><name>coverage</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.jacoco</groupId>
-            <artifactId>jacoco-maven-plugin</artifactId>
-            <version>${jacoco.version}</version>
-            <configuration>
-              <!-- Quarkus loads its own transformed copies of the classes; their probes would not match the class files. -->
-              <exclClassLoaders>*QuarkusClassLoader</exclClassLoaders>
-              <includes><include>dev/gramme/**</include></includes>
-            </configuration>
-            <executions>
-              <execution><id>agent</id><goals><goal>prepare-agent</goal></goals><configuration><includes><include>dev.gramme.*</include></includes></configuration></execution>
-              <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
-    <!-- Classes compiled without the checks would be taken by a later build with them as up to date, and never be checked: they are marked ... -->
-    <profile>
-      <id>quick</id>
-      <activation><property><name>quick</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-resources-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>mark-unchecked</id>
-                <phase>generate-sources</phase>
-                <goals><goal>copy-resources</goal></goals>
-                <configuration>
-                  <outputDirectory>${project.build.directory}</outputDirectory>
-                  <resources>
-                    <resource><directory>.config</directory><includes><include>compiled-without-checks</include></includes></resource>
-                  </resources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- ... and a marked build is compiled anew. -->
+    <!-- Deletes the classes of a -Dquick build. Maven would otherwise consider them up to date, and not lint them. -->
     <profile>
       <id>checks-after-quick</id>
       <activation>
@@ -534,66 +475,89 @@
       </build>
     </profile>
 
-    <!-- The start caches in target/quarkus-app. With -Dquick they are left out. -->
+    <!-- Splits the tests into three groups. With -Dtest, the selected tests instead run once, with all their seeds,
+         even if they are tagged "slow". -->
     <profile>
-      <id>start-cache</id>
-      <activation><property><name>!quick</name></property></activation>
+      <id>test-groups</id>
+      <activation><property><name>!test</name></property></activation>
+      <properties>
+        <rest.tests>dev/gramme/http/*Test.java, dev/gramme/http/access/*Test.java, dev/gramme/http/rest/**/*Test.java, **/LogSetupTest.java, **/UnusedInstrumentationTest.java</rest.tests>
+        <simulator.tests>dev/gramme/sim/**/*Test.java, **/*ModelTest.java, **/RingAgreementTest.java, **/RingMutantsTest.java</simulator.tests>
+      </properties>
       <build>
         <plugins>
-          <!-- First, because plugins of one phase run in this order, and the caches need the program. -->
           <plugin>
-            <groupId>${quarkus.platform.group-id}</groupId>
-            <artifactId>quarkus-maven-plugin</artifactId>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>${exec-plugin.version}</version>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><excludedGroups>${test.excluded-tags}</excludedGroups></configuration>
             <executions>
+              <!-- Unit tests, in two processes. -->
               <execution>
-                <id>start-cache</id>
-                <phase>package</phase>
-                <goals><goal>exec</goal></goals>
+                <id>default-test</id>
                 <configuration>
-                  <skip>${quarkus.native.enabled}</skip>
-                  <executable>${project.basedir}/src/main/packages/start-cache.sh</executable>
-                  <arguments><argument>${java.home}</argument><argument>${project.build.directory}/quarkus-app</argument></arguments>
+                  <argLine>@{argLine} ${test.jvm} ${short.jvm} ${test.seeds}</argLine>
+                  <forkCount>2</forkCount>
+                  <runOrder>alphabetical</runOrder>
+                  <excludes>
+                    <exclude>**/*$*</exclude>
+                    <exclude>${rest.tests}</exclude>
+                    <exclude>${simulator.tests}</exclude>
+                  </excludes>
+                </configuration>
+              </execution>
+              <!-- REST tests share one process, so that the application starts only once. -->
+              <execution>
+                <id>rest-test</id>
+                <phase>test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <argLine>@{argLine} ${test.jvm} ${short.jvm} ${test.seeds}</argLine>
+                  <includes><include>${rest.tests}</include></includes>
+                </configuration>
+              </execution>
+              <!-- Simulations share no state and read no clock, so they run in parallel in one JVM, which warms up only
+                   once. -->
+              <execution>
+                <id>simulator-test</id>
+                <phase>test</phase>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <skipTests>${simulator.skip}</skipTests>
+                  <argLine>@{argLine} ${test.jvm} ${simulator.jvm} ${test.seeds}</argLine>
+                  <includes><include>${simulator.tests}</include></includes>
+                  <systemPropertyVariables>
+                    <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+                    <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
+                  </systemPropertyVariables>
                 </configuration>
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables><build.start-cache>true</build.start-cache></systemPropertyVariables>
-            </configuration>
-          </plugin>
         </plugins>
       </build>
     </profile>
 
-    <!-- The libraries that a release ships, with their licences, in target/bom.json. -->
+    <!-- Limits the test JVM's JIT compiler and collector, to leave the CPU to the nodes. Measurements need the full
+         compiler, so this does not apply to classes selected with -Dit.test. -->
     <profile>
-      <id>sbom</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.cyclonedx</groupId>
-            <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>${cyclonedx-plugin.version}</version>
-            <configuration>
-              <projectType>application</projectType>
-              <outputFormat>json</outputFormat>
-              <includeProvidedScope>false</includeProvidedScope>
-              <includeLicenseText>true</includeLicenseText>
-            </configuration>
-            <executions><execution><phase>package</phase><goals><goal>makeBom</goal></goals></execution></executions>
-          </plugin>
-        </plugins>
-      </build>
+      <id>process-tests</id>
+      <activation><property><name>!it.test</name></property></activation>
+      <properties><it.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</it.jvm></properties>
     </profile>
 
-    <!-- A native executable: ./mvnw package -Pnative (GraalVM or Mandrel), or with -Dquarkus.native.sources-only=true only what is given to native-image. -->
+    <!-- Runs every test with all its seeds, instead of the short suite. -->
+    <profile>
+      <id>all</id>
+      <properties>
+        <simulator.jvm></simulator.jvm>
+        <test.excluded-tags></test.excluded-tags>
+        <test.seeds></test.seeds>
+        <it.test>*IT</it.test>
+        <error-prone.tests>-Xplugin:ErrorProne ${error-prone.warnings}</error-prone.tests>
+      </properties>
+    </profile>
+
+    <!-- Builds the native executable with GraalVM or Mandrel. With -Dquarkus.native.sources-only=true, it only prepares
+         the input for native-image. -->
     <profile>
       <id>native</id>
       <properties>
@@ -603,8 +567,8 @@
       </properties>
     </profile>
 
-    <!-- GraalVM's default target, x86-64-v3, leaves out the instructions for AES-GCM, which TLS and transport.MessageSeal use.
-         Without them it is about 60 times slower. -->
+    <!-- GraalVM's default target, x86-64-v3, lacks the instructions for AES-GCM, which TLS and transport.MessageSeal
+         use. Without them, AES-GCM is about 60 times slower. -->
     <profile>
       <id>native-aes</id>
       <activation>
@@ -614,36 +578,6 @@
       <properties>
         <native.cpu>-J-Dnative.aes=true,-H:CPUFeatures=AES,-H:CPUFeatures=CLMUL</native.cpu>
       </properties>
-    </profile>
-
-    <!-- Mutation testing of the packages that decide: ./mvnw -Pmutation test-compile org.pitest:pitest-maven:mutationCoverage -->
-    <profile>
-      <id>mutation</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.pitest</groupId>
-            <artifactId>pitest-maven</artifactId>
-            <version>${pitest.version}</version>
-            <dependencies>
-              <dependency><groupId>org.pitest</groupId><artifactId>pitest-junit5-plugin</artifactId><version>${pitest-junit5-plugin.version}</version></dependency>
-            </dependencies>
-            <configuration>
-              <targetClasses>
-                <param>dev.gramme.model.*</param>
-                <param>dev.gramme.protocol.*</param>
-              </targetClasses>
-              <targetTests>
-                <param>dev.gramme.model.*</param>
-                <param>dev.gramme.protocol.*</param>
-              </targetTests>
-              <threads>2</threads>
-              <timestampedReports>false</timestampedReports>
-              <failWhenNoMutations>false</failWhenNoMutations>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

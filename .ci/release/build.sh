@@ -69,7 +69,7 @@ build_server() {
   notices=$files/gramme-$version-$platform-notices.txt
 
   say "building the JVM packages ..."
-  ./mvnw -q -B package -Dmaven.test.skip -Dquick -Psbom
+  ./mvnw -q -B package cyclonedx:makeBom -Dmaven.test.skip -Dquick
   # The texts of the licences are for the notices. In the SBOM, each library would repeat them.
   jq 'del(.components[].licenses[]?.license.text)' target/bom.json >"$sbom"
   .ci/release/notices.sh target/bom.json target/quarkus-app/lib >"$notices"

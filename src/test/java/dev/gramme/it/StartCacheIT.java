@@ -12,7 +12,7 @@ class StartCacheIT {
     @Test
     void the_cache_of_the_checkout_fits_the_flags_of_a_node() throws Exception {
         assumeTrue(
-                Boolean.getBoolean("build.start-cache") && !Program.isNative(),
+                !Boolean.getBoolean("start-cache.skip") && !Program.isNative(),
                 "a quick or a native build makes no start cache");
         assertThat(Program.own().jar().resolveSibling("gramme.jvm")).exists();
         Program.Build node = Program.deployed("");

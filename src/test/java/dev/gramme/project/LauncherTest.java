@@ -54,6 +54,11 @@ class LauncherTest {
         write("src/main/java/Two.java", "class Two {}");
         write("pom.xml", "<project/>");
         Files.copy(Path.of("gramme"), checkout.resolve("gramme"));
+        try (Stream<Path> scripts = Files.walk(Path.of("src/build"))) {
+            for (Path script : scripts.toList()) {
+                Files.copy(script, checkout.resolve(script));
+            }
+        }
         jdk = fakeJdk("jdk 25", "25.0.1");
         tools = Files.createDirectory(temporary.resolve("tools"));
         script(checkout.resolve("mvnw"), """
@@ -163,6 +168,25 @@ class LauncherTest {
         assertTrue(run.errors.contains("neither a build nor sources"), run.errors);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"test", "native", "torture", "sick", "paper", "release"})
+    void commands_for_contributors_need_a_checkout(String command) throws Exception {
+        Files.copy(Path.of("gramme"), temporary.resolve("gramme"));
+
+        Run run = run(temporary, "./gramme", command);
+
+        assertEquals(4, run.status);
+        assertTrue(run.errors.contains("there are no sources"), run.errors);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"paper, PaperPage", "sick --rate 5, SickNodeMeasurement", "torture --soak, Soak"})
+    void an_experiment_runs_its_class(String command, String name) throws Exception {
+        assertEquals(0, gramme(command.split(" ")).status);
+
+        assertThat(mavenArguments().getLast()).contains("-Dit.test=" + name);
+    }
+
     @Test
     void a_native_binary_is_run_while_it_is_newer_than_the_sources() throws Exception {
         script(checkout.resolve("target/gramme-runner"), "echo native \"$*\"");
@@ -208,11 +232,7 @@ class LauncherTest {
     @Test
     void a_node_uses_a_quarter_of_the_memory_and_exits_when_it_runs_out() throws Exception {
         List<String> jvm = gramme("server").lines();
-        String nativeArguments = Files.readString(Path.of("pom.xml"))
-                .lines()
-                .filter(line -> line.contains("<native.build-args>"))
-                .findFirst()
-                .orElseThrow();
+        String nativeArguments = Files.readString(Path.of("pom.xml")).split("</?native.build-args>")[1];
 
         assertTrue(jvm.containsAll(List.of("-XX:MaxRAMPercentage=25", "-XX:+ExitOnOutOfMemoryError")), jvm.toString());
         assertTrue(nativeArguments.contains("-R:MaximumHeapSizePercent=25,"), nativeArguments);
@@ -401,10 +421,22 @@ class LauncherTest {
         assertThat(mavenArguments())
                 .containsExactlyInAnyOrder(
                         "-q spotless:check -Dtest=One",
-                        "verify -P!start-cache -Dspotless.check.skip -Dtest=One",
-                        "test -Pcore -Dquick -Dtest=dev/gramme/model/**/*Test,dev/gramme/protocol/**/*Test,SimulationTest",
-                        "verify -Pall,lint-tests",
+                        "verify -Dstart-cache.skip -Dspotless.check.skip -Dtest=One",
+                        "test -Dquick -Dtest=dev/gramme/model/**/*Test,dev/gramme/protocol/**/*Test,SimulationTest"
+                                + " -Dselected.jvm=${short.jvm} ${test.seeds} -Dsimulation.seeds=4"
+                                + " -DexcludedGroups=slow -DforkCount=2",
+                        "verify -Pall",
                         "test-compile surefire:test@simulator-test -Pall -Dquick");
+    }
+
+    @Test
+    void the_full_suite_recompiles_the_tests_in_order_to_lint_them() throws Exception {
+        Path classes = Files.createDirectories(checkout.resolve("target/test-classes"));
+
+        gramme("test", "--all", "-Dquick");
+        assertThat(classes).exists();
+        gramme("test", "--all");
+        assertThat(classes).doesNotExist();
     }
 
     @Test
