@@ -2,6 +2,8 @@ package dev.gramme.testing;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -23,6 +25,19 @@ public final class Prerequisites {
             boolean isInstalled = Stream.of(System.getenv("PATH").split(":"))
                     .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
             require(isInstalled, "needs " + program + " (see docs/internals/testing.md)");
+            if (program.equals("node")) {
+                requireRecentNode();
+            }
+        }
+    }
+
+    private static void requireRecentNode() {
+        String script = "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)";
+        try {
+            Process check = new ProcessBuilder("node", "-e", script).start();
+            require(check.onExit().join().exitValue() == 0, "needs Node.js 20 or later");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
