@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
@@ -56,7 +57,7 @@ class LargeValueCopiesTest {
     }
 
     @Test
-    void the_memtable_the_cache_and_the_log_share_one_copy(@TempDir Path directory) {
+    void the_memtable_the_cache_and_the_log_take_a_value_without_an_intermediate_copy(@TempDir Path directory) {
         try (NodeStorage storage =
                 NodeStorage.open(Fixture.segments(Fixture.settings(directory), 32 << 20, 32 << 20))) {
             IntConsumer put = round -> {
@@ -65,7 +66,21 @@ class LargeValueCopiesTest {
                 assertThat(Fixture.read(storage, 1)).isEqualTo(state);
             };
 
-            assertThat(copies(List.of(Thread.currentThread()), put)).isLessThan(1.5);
+            assertThat(copies(List.of(Thread.currentThread()), put)).isLessThan(0.5);
+        }
+    }
+
+    @Test
+    void a_hint_takes_a_value_without_an_intermediate_copy(@TempDir Path directory) {
+        try (NodeStorage storage =
+                NodeStorage.open(Fixture.segments(Fixture.settings(directory), 32 << 20, 32 << 20))) {
+            IntConsumer put = round -> {
+                VersionSet state = Fixture.state(new Dot(1, round + 1), value);
+                Mutation hint = new Mutation.SetHint(Fixture.partition(1), Fixture.key(1), Fixture.OTHER, state);
+                Fixture.persistNow(storage, hint);
+            };
+
+            assertThat(copies(List.of(Thread.currentThread()), put)).isLessThan(0.5);
         }
     }
 }

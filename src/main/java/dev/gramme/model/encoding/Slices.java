@@ -27,9 +27,33 @@ public final class Slices {
     }
 
     public static Slices of(Bytes bytes) {
-        return new Slices(bytes.array(), 0, bytes.size(), null);
+        return wrap(bytes.array());
     }
 
+    /** The array must not change while the result is in use. */
+    public static Slices wrap(byte[] array) {
+        return new Slices(array, 0, array.length, null);
+    }
+
+    /** The array of the first range, for reading only. {@link #offset} and {@link #length} locate the range in it. */
+    public byte[] array() {
+        return array;
+    }
+
+    public int offset() {
+        return offset;
+    }
+
+    public int length() {
+        return length;
+    }
+
+    /** The ranges after the first one; null if there are none. */
+    public @Nullable Slices next() {
+        return next;
+    }
+
+    /** The number of bytes in all ranges. */
     public int size() {
         return size;
     }

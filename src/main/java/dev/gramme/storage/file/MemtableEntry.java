@@ -3,6 +3,7 @@ package dev.gramme.storage.file;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.SliceWriter;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
@@ -16,18 +17,27 @@ import org.jspecify.annotations.Nullable;
  * (8 bytes) and its {@link #visibility} (1 byte) precedes the encoded state, so that Merkle trees and listings need not
  * decode it. A removal, unlike a tombstone, says that this node has no state for the key any more.
  *
- * @param bytes all of that, or at least the first {@link #HEADER_BYTES} if nobody asks for the state
+ * @param slices all of that, or only the header if nobody asks for the state. The first range begins at the start of
+ *     its array, and has the whole header
  */
-@SuppressWarnings("ArrayRecordComponent")
-public record MemtableEntry(byte[] bytes) {
+public record MemtableEntry(Slices slices) {
     public static final int HEADER_BYTES = 9;
 
     private static final Visibility[] VISIBILITIES = Visibility.values();
     private static final int SCRATCH_BYTES = 16 << 10;
     private static final ThreadLocal<ByteWriter> SCRATCH = ThreadLocal.withInitial(() -> new ByteWriter(SCRATCH_BYTES));
 
+    public MemtableEntry(byte[] bytes) {
+        this(Slices.wrap(bytes));
+    }
+
     /** @param state null for a removal */
     public static MemtableEntry of(@Nullable VersionSet state) {
+        return new MemtableEntry(sharing(state).bytes());
+    }
+
+    /** As {@link #of}, but the entry of a large state refers to its values instead of copying them. */
+    public static MemtableEntry sharing(@Nullable VersionSet state) {
         int size = HEADER_BYTES + (state == null ? 0 : StateCodec.sizeHint(state));
         ByteWriter out = size <= SCRATCH_BYTES ? SCRATCH.get().clear() : new SliceWriter();
         if (state == null) {
@@ -36,7 +46,16 @@ public record MemtableEntry(byte[] bytes) {
             StateCodec.write(
                     out.int64(StateDigest.of(state)).u8(Visibility.of(state).ordinal()), state);
         }
-        return new MemtableEntry(out.toBytes().array());
+        return new MemtableEntry(out instanceof SliceWriter large ? large.toSlices() : Slices.of(out.toBytes()));
+    }
+
+    /** The entry in one array. If it {@linkplain #sharing shares} values, each call copies them. */
+    public byte[] bytes() {
+        return slices.next() == null ? slices.array() : slices.toBytes().array();
+    }
+
+    public int size() {
+        return slices.size();
     }
 
     /** The size of the entry for a small state. */
@@ -52,7 +71,7 @@ public record MemtableEntry(byte[] bytes) {
 
     /** The digest of the state; 0 for a removal. */
     public long digest() {
-        return new ByteReader(bytes, 0, Long.BYTES).int64("a digest");
+        return new ByteReader(slices.array(), 0, Long.BYTES).int64("a digest");
     }
 
     /**
@@ -60,14 +79,14 @@ public record MemtableEntry(byte[] bytes) {
      * uncertain if they are mixed or one has an expiry time.
      */
     public Visibility visibility() {
-        return VISIBILITIES[bytes[Long.BYTES]];
+        return VISIBILITIES[slices.array()[Long.BYTES]];
     }
 
     /** Decodes the state. That of a removal is empty. */
     public VersionSet state() {
         return isRemoval()
                 ? VersionSet.EMPTY
-                : StateCodec.read(new ByteReader(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES));
+                : StateCodec.read(new ByteReader(bytes(), HEADER_BYTES, size() - HEADER_BYTES));
     }
 
     /** Reads an entry without keeping its bytes, and passes on its state and its digest. */
@@ -78,10 +97,13 @@ public record MemtableEntry(byte[] bytes) {
     }
 
     public void writeState(ByteWriter out) {
-        out.shared(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
+        out.shared(slices.array(), HEADER_BYTES, slices.length() - HEADER_BYTES);
+        for (Slices range = slices.next(); range != null; range = range.next()) {
+            out.shared(range.array(), range.offset(), range.length());
+        }
     }
 
     byte[] encodedState() {
-        return Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length);
+        return Arrays.copyOfRange(bytes(), HEADER_BYTES, size());
     }
 }

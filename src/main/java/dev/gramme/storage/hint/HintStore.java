@@ -139,7 +139,7 @@ public final class HintStore implements Hints {
         byte[] record = StateKeys.of(id);
         byte[] before = recent.get(record, MemtableEntry.HEADER_BYTES);
         // A flush may remove the earlier entry in between, and then counts that itself.
-        boolean isNew = recent.put(record, MemtableEntry.of(state).bytes());
+        boolean isNew = recent.put(record, MemtableEntry.sharing(state).slices());
         boolean replacesHint = !isNew && before != null && !new MemtableEntry(before).isRemoval();
         recentHints.addAndGet((state == null ? 0 : 1) - (replacesHint ? 1 : 0));
     }

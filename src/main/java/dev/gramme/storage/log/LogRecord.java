@@ -18,7 +18,7 @@ public record LogRecord(List<Mutation> mutations, List<MemtableEntry> states) {
         List<MemtableEntry> states = new ArrayList<>(mutations.size());
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.SetState set) {
-                states.add(MemtableEntry.of(set.state()));
+                states.add(MemtableEntry.sharing(set.state()));
             }
         }
         return new LogRecord(mutations, states);

@@ -1,5 +1,6 @@
 package dev.gramme.storage.memory;
 
+import dev.gramme.model.encoding.Slices;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -121,7 +122,19 @@ public final class Cells {
     }
 
     void write(int chain, int at, byte[] bytes) {
-        copy(chain, at, bytes, bytes.length, true);
+        copy(chain, at, bytes, 0, bytes.length, true);
+    }
+
+    /** Walks the chain only once, however many ranges there are. */
+    void write(int chain, int at, Slices bytes) {
+        int cell = chain;
+        int position = at;
+        for (Slices range = bytes; range != null; range = range.next()) {
+            if (range.length() > 0) {
+                cell = copy(cell, position, range.array(), range.offset(), range.length(), true);
+                position = (position + range.length() - 1) % CONTENT_BYTES + 1;
+            }
+        }
     }
 
     byte[] read(int chain, int at, int length) {
@@ -131,10 +144,12 @@ public final class Cells {
     }
 
     void read(int chain, int at, byte[] into, int length) {
-        copy(chain, at, into, length, false);
+        copy(chain, at, into, 0, length, false);
     }
 
-    private void copy(int chain, int at, byte[] bytes, int length, boolean intoChain) {
+    /** Returns the cell of the last byte that it has copied. */
+    private int copy(int chain, int at, byte[] bytes, int offset, int length, boolean intoChain) {
+        int last = chain;
         int skip = at;
         for (int done = 0, cell = chain; done < length; cell = next(cell)) {
             int from = content(cell) + skip;
@@ -150,12 +165,14 @@ public final class Cells {
                 continue;
             }
             if (intoChain) {
-                System.arraycopy(bytes, done, slab(cell), from, part);
+                System.arraycopy(bytes, offset + done, slab(cell), from, part);
             } else {
-                System.arraycopy(slab(cell), from, bytes, done, part);
+                System.arraycopy(slab(cell), from, bytes, offset + done, part);
             }
             done += part;
+            last = cell;
         }
+        return last;
     }
 
     /** Compares {@code bytes} with that part of a chain, as unsigned bytes. */

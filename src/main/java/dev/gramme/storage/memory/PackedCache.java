@@ -3,6 +3,7 @@ package dev.gramme.storage.memory;
 import static dev.gramme.storage.memory.Cells.NONE;
 
 import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.Slices;
 import java.lang.ref.WeakReference;
 import org.jspecify.annotations.Nullable;
 
@@ -63,10 +64,14 @@ public final class PackedCache {
         return new ByteReader(value, 0, length);
     }
 
-    /** Returns false if the value is too large. The key's earlier value is gone in any case. */
     public boolean put(long hash, byte[] key, byte[] value) {
+        return put(hash, key, Slices.wrap(value));
+    }
+
+    /** Returns false if the value is too large. The key's earlier value is gone in any case. */
+    public boolean put(long hash, byte[] key, Slices value) {
         remove(hash, key);
-        int size = KEY + key.length + value.length;
+        int size = KEY + key.length + value.size();
         if (Cells.footprint(size) > capacityBytes / MAX_SHARE_OF_ONE) {
             return false;
         }
@@ -81,7 +86,7 @@ public final class PackedCache {
         int entry = cells.allocate(size);
         cells.setInt(entry, NEXT, slots[slot(hash)]);
         cells.setInt(entry, KEY_LENGTH, key.length);
-        cells.setInt(entry, VALUE_LENGTH, value.length);
+        cells.setInt(entry, VALUE_LENGTH, value.size());
         cells.write(entry, KEY, key);
         cells.write(entry, KEY + key.length, value);
         slots[slot(hash)] = entry;

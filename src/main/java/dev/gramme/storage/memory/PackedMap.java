@@ -2,6 +2,7 @@ package dev.gramme.storage.memory;
 
 import static dev.gramme.storage.memory.Cells.NONE;
 
+import dev.gramme.model.encoding.Slices;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -78,9 +79,13 @@ public final class PackedMap {
         return node == NONE || sequenceNumber(node) > sequenceNumber ? null : value(node, maxBytes);
     }
 
+    public boolean put(byte[] key, byte[] value) {
+        return put(key, Slices.wrap(value));
+    }
+
     /** Returns whether the key is new. */
-    public synchronized boolean put(byte[] key, byte[] value) {
-        int size = KEY + key.length + value.length;
+    public synchronized boolean put(byte[] key, Slices value) {
+        int size = KEY + key.length + value.size();
         int node = find(key);
         boolean isNew = node == NONE;
         long before = isNew ? 0 : footprint(node);
@@ -97,7 +102,7 @@ public final class PackedMap {
         lastSequenceNumber++;
         cells.setInt(node, STAMP_HIGH, (int) (lastSequenceNumber >>> Integer.SIZE));
         cells.setInt(node, STAMP_LOW, (int) lastSequenceNumber);
-        cells.setInt(node, VALUE_LENGTH, value.length);
+        cells.setInt(node, VALUE_LENGTH, value.size());
         cells.write(node, KEY + key.length, value);
         bytes += footprint(node) - before;
         return isNew;

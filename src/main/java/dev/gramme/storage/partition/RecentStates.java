@@ -98,7 +98,7 @@ final class RecentStates {
         if (frozen != null) {
             frozen.preserve(record);
         }
-        if (byToken.put(record, entry.bytes())) {
+        if (byToken.put(record, entry.slices())) {
             ByteBuffer value = ByteBuffer.allocate(NOTE_BYTES + record.length).put(NOTE_BYTES, record);
             if (replaced.get() instanceof StateHeader known) {
                 value.putInt(revision)

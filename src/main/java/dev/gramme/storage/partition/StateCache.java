@@ -125,7 +125,7 @@ final class StateCache {
      */
     boolean putEncoded(int partition, Key key, MemtableEntry entry) {
         lastContained = null;
-        return entries.put(hash(partition, key), name(partition, key), entry.bytes());
+        return entries.put(hash(partition, key), name(partition, key), entry.slices());
     }
 
     void remove(int partition, Key key) {

@@ -193,10 +193,10 @@ public final class StateStore implements ReplicaStore {
     public @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
         MemtableEntry entry = reader.entry(partition, key, maxBytes);
         // The reader returns only the header of a stored state that is larger than maxBytes.
-        if (!entry.isRemoval() && entry.bytes().length == MemtableEntry.HEADER_BYTES) {
+        if (!entry.isRemoval() && entry.size() == MemtableEntry.HEADER_BYTES) {
             return null;
         }
-        return new Fetched(entry.bytes().length, () -> {
+        return new Fetched(entry.size(), () -> {
             // In this order, the cache also forgets the state if another thread finds damage just now.
             StateCache cache = caches.of(partition);
             if (generation(partition) == generation) {
@@ -211,7 +211,7 @@ public final class StateStore implements ReplicaStore {
             cache.setAbsent(key);
             return absent(partition);
         }
-        cache.put(partition, key, stored, MemtableEntry.of(stored));
+        cache.put(partition, key, stored, MemtableEntry.sharing(stored));
         return stored;
     }
 

@@ -92,8 +92,8 @@ public final class StateUpdater {
                 return null;
             }
             int replacedBytes = cached.digest() == 0 ? 0 : StateCodec.sizeHint(cached.state());
-            if (replacedBytes > 2 * entry.bytes().length) {
-                shrunkBytes.add(replacedBytes - entry.bytes().length);
+            if (replacedBytes > 2 * entry.size()) {
+                shrunkBytes.add(replacedBytes - entry.size());
             }
             return StateHeader.ofSmall(cached.state(), cached.digest());
         });

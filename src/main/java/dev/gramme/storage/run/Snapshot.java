@@ -1,6 +1,6 @@
 package dev.gramme.storage.run;
 
-import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.SliceWriter;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
@@ -105,7 +105,7 @@ public final class Snapshot implements AutoCloseable {
         }
         MemtableEntry whole = entry.stateBytes() > maxBytes ? null : encoded(entry);
         // The size is checked again, because an entry from an earlier release does not tell that of a large state.
-        return whole != null && whole.bytes().length <= maxBytes
+        return whole != null && whole.size() <= maxBytes
                 ? whole
                 : new MemtableEntry(Arrays.copyOf(entry.value(), MemtableEntry.HEADER_BYTES));
     }
@@ -173,7 +173,7 @@ public final class Snapshot implements AutoCloseable {
             case PLAIN -> new MemtableEntry(whole.value());
             case SPLIT, OLD -> {
                 VersionSet state = state(whole);
-                ByteWriter out = new ByteWriter(MemtableEntry.HEADER_BYTES + StateCodec.sizeHint(state));
+                SliceWriter out = new SliceWriter();
                 StateCodec.write(out.raw(whole.value(), 0, MemtableEntry.HEADER_BYTES), state);
                 yield new MemtableEntry(out.toBytes().array());
             }

@@ -4,6 +4,7 @@ import static dev.gramme.model.version.Hashes.mix;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.SliceWriter;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -21,6 +22,25 @@ class PackedCacheTest {
         assertThat(missesInRandomUse(32 << 10)).isPositive();
         assertThat(missesInRandomUse(2 << 10)).isPositive();
         assertThat(missesInRandomUse(0)).isPositive();
+    }
+
+    @Test
+    void a_value_may_be_cut_into_slices_anywhere() {
+        PackedCache cache = new PackedCache(64 << 10);
+        Random random = new Random(1);
+        byte[] source = new byte[2_000];
+        random.nextBytes(source);
+        for (int step = 0; step < 3_000; step++) {
+            SliceWriter value = new SliceWriter();
+            for (int left = random.nextInt(6); left > 0; left--) {
+                value.shared(source, random.nextInt(1_000), random.nextInt(1_000));
+            }
+            byte[] key = new byte[random.nextInt(KEYS)];
+
+            cache.put(mix(key.length), key, value.toSlices());
+
+            assertThat(cache.get(mix(key.length), key)).isEqualTo(value.array());
+        }
     }
 
     /** Keys differ only in length, and five of them share each hash. */
