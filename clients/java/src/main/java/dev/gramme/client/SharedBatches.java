@@ -18,10 +18,8 @@ final class SharedBatches {
     /** The slots of all nodes together, except that each node has at least one. */
     private static final int MAX_IN_FLIGHT = 4;
 
-    /**
-     * After this wait a batch is sent without a slot, so that a node that does not answer delays only its own batches.
-     */
-    private static final long MAX_WAIT_NANOS = 5_000_000;
+    private static final long MIN_WAIT_NANOS = 5_000_000;
+    private static final long MAX_WAIT_NANOS = 100_000_000;
 
     private static final class Batch {
         final List<Operation> operations = new ArrayList<>();
@@ -29,10 +27,17 @@ final class SharedBatches {
         final CompletableFuture<List<Answer>> answers = new CompletableFuture<>();
         int bytes;
         boolean isOpen;
+        long sentNanos;
     }
 
     private final Slots slots;
     private Batch latest = new Batch();
+
+    /**
+     * After this wait a batch is sent without a slot, so that a stuck batch holds up no others. It is about twice the
+     * usual response time, because a busy node needs larger batches, not more of them.
+     */
+    private volatile long waitNanos = MIN_WAIT_NANOS;
 
     /** @param nodes how many nodes the calls are spread over, each with batches of its own */
     SharedBatches(EventLoop loop, int nodes) {
@@ -62,11 +67,12 @@ final class SharedBatches {
             }
         }
         if (isSender) {
-            CompletableFuture<Boolean> hasSlot = slots.acquire(MAX_WAIT_NANOS);
+            CompletableFuture<Boolean> hasSlot = slots.acquire(waitNanos);
             hasSlot.thenCompose(any -> sender.apply(close(batch)))
                     .exceptionally(
                             failure -> Collections.nCopies(batch.operations.size(), Answer.of("", true, failure)))
                     .thenAccept(answers -> {
+                        measured(System.nanoTime() - batch.sentNanos);
                         if (hasSlot.join()) {
                             slots.release();
                         }
@@ -78,6 +84,13 @@ final class SharedBatches {
 
     private synchronized List<Operation> close(Batch batch) {
         batch.isOpen = false;
+        batch.sentNanos = System.nanoTime();
         return batch.operations;
+    }
+
+    /** Moves the wait by an eighth, so that it follows the median and ignores single slow batches. */
+    private synchronized void measured(long tookNanos) {
+        long step = 2 * tookNanos > waitNanos ? waitNanos / 8 : -waitNanos / 8;
+        waitNanos = Math.max(MIN_WAIT_NANOS, Math.min(MAX_WAIT_NANOS, waitNanos + step));
     }
 }
