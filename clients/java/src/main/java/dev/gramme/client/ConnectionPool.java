@@ -7,7 +7,9 @@ import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TransferQueue;
 import org.jspecify.annotations.Nullable;
 
 /** The connections to one URL. A request takes the one that was used last, or opens another. Thread-safe. */
@@ -19,7 +21,8 @@ final class ConnectionPool {
 
     private final EventLoop loop;
     private final Dialer dialer;
-    private final Executor dialling = Steps.newPool("gramme-client-connect-", MAX_DIALLING);
+    private final TransferQueue<Runnable> dials = new LinkedTransferQueue<>();
+    private final Executor dialling = Steps.newPool("gramme-client-connect-", MAX_DIALLING, dials);
     private final Set<Connection> all = ConcurrentHashMap.newKeySet();
     private final Deque<Connection> idle = new ArrayDeque<>();
     private volatile long usedNanos = System.nanoTime();
@@ -34,7 +37,7 @@ final class ConnectionPool {
     void send(Exchange exchange) {
         if (!sendOnIdleConnection(exchange)) {
             usedNanos = System.nanoTime();
-            dialling.execute(() -> {
+            inBackground(() -> {
                 if (!sendOnIdleConnection(exchange)) {
                     dial(exchange);
                 }
@@ -56,7 +59,14 @@ final class ConnectionPool {
 
     void sendOnNewConnection(Exchange exchange) {
         if (!exchange.hasEnded()) {
-            dialling.execute(() -> dial(exchange));
+            inBackground(() -> dial(exchange));
+        }
+    }
+
+    /** Up to its limit, the pool would start a thread for each task, even while others are idle. */
+    private void inBackground(Runnable task) {
+        if (!dials.tryTransfer(task)) {
+            dialling.execute(task);
         }
     }
 

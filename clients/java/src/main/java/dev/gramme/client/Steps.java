@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -44,15 +45,15 @@ final class Steps {
         this.loop = loop;
         this.ofApplication = ofApplication;
         this.timeoutNanos = timeout.toNanos();
-        this.pool = newPool("gramme-client-", usualThreads());
+        this.pool = newPool("gramme-client-", usualThreads(), new LinkedBlockingQueue<>());
     }
 
     /** Idle threads end, so the pool needs no shutdown. */
-    static ThreadPoolExecutor newPool(String name, int threads) {
+    static ThreadPoolExecutor newPool(String name, int threads, BlockingQueue<Runnable> queue) {
         AtomicInteger started = new AtomicInteger();
         ClassLoader application = Thread.currentThread().getContextClassLoader();
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(threads, Integer.MAX_VALUE, 10, TimeUnit.SECONDS, queue, work -> {
                     Thread thread = new Thread(null, work, name + started.incrementAndGet(), 0, false);
                     thread.setDaemon(true);
                     thread.setContextClassLoader(application);
