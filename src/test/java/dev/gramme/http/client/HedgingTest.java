@@ -9,8 +9,11 @@ import dev.gramme.client.Change;
 import dev.gramme.client.ConditionFailedException;
 import dev.gramme.client.Gramme;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +38,7 @@ class HedgingTest {
 
     private final CompletableFuture<Reply> frozen = new CompletableFuture<>();
     private final AtomicInteger hedges = new AtomicInteger();
+    private final List<Long> hedgeNanos = new CopyOnWriteArrayList<>();
     private final FakeRing ring = new FakeRing();
 
     HedgingTest() throws IOException {}
@@ -54,6 +58,7 @@ class HedgingTest {
                     @Override
                     public void hedged() {
                         hedges.incrementAndGet();
+                        hedgeNanos.add(System.nanoTime());
                     }
                 })
                 .connect();
@@ -205,6 +210,67 @@ class HedgingTest {
 
             assertThat(failure == null ? null : failure.getClass())
                     .isEqualTo(consistency.equals("strong") ? ConditionFailedException.class : null);
+        }
+    }
+
+    @Test
+    void hedges_wait_out_a_short_stall_of_all_nodes() {
+        try (Gramme gramme = connect()) {
+            // The client learns to hedge reads after about 10 ms.
+            IntStream.range(0, 100)
+                    .forEach(i -> gramme.bucket("b", String.class).get(KEY));
+            ring.reads = node -> frozen.join();
+
+            Duration afterSlowHedge = hedgesOfStuckGet(gramme).getLast();
+            // After this call, even a node whose last response came late counts as silent.
+            hedgesOfStuckGet(gramme);
+            Duration toSilentNode = hedgesOfStuckGet(gramme).getFirst();
+            frozen.complete(Reply.of(200, "v"));
+
+            assertThat(afterSlowHedge).isGreaterThan(Duration.ofMillis(100));
+            assertThat(toSilentNode).isGreaterThan(Duration.ofMillis(100));
+        }
+    }
+
+    /** Returns how long after its start a get was hedged to each of the other nodes. */
+    private List<Duration> hedgesOfStuckGet(Gramme gramme) {
+        hedgeNanos.clear();
+        long calledNanos = System.nanoTime();
+        gramme.async().bucket("b", String.class).get(KEY);
+        Awaitility.await()
+                .atMost(FakeRing.PATIENCE)
+                .during(Duration.ofSeconds(1))
+                .until(() -> hedgeNanos.size() >= 2);
+        return hedgeNanos.stream()
+                .map(nanos -> Duration.ofNanos(nanos - calledNanos))
+                .toList();
+    }
+
+    @Test
+    void calls_wait_longer_for_a_batch_at_a_node_that_is_always_slow() {
+        ring.writes = batch -> new CompletableFuture<Reply>()
+                .completeOnTimeout(FakeRing.WRITTEN, 40, TimeUnit.MILLISECONDS)
+                .join();
+        CompletableFuture<Long> arrivedNanos = new CompletableFuture<>();
+        try (Gramme gramme = ring.client().hedging(false).discovery(false).connect()) {
+            IntStream.range(0, 25).forEach(i -> gramme.bucket("b", String.class).put(KEY, "v"));
+            ring.writes = batch -> {
+                if (batch.field("key").equals("last")) {
+                    arrivedNanos.complete(System.nanoTime());
+                }
+                return frozen.join();
+            };
+            int slots = 4;
+            IntStream.range(0, slots)
+                    .forEach(i -> gramme.async().bucket("b", String.class).put(KEY, "v"));
+
+            long calledNanos = System.nanoTime();
+            gramme.async().bucket("b", String.class).put("last", "v");
+            Duration waited = Duration.ofNanos(
+                    arrivedNanos.orTimeout(30, TimeUnit.SECONDS).join() - calledNanos);
+            frozen.complete(FakeRing.WRITTEN);
+
+            assertThat(waited).isGreaterThan(Duration.ofMillis(60));
         }
     }
 

@@ -6,12 +6,17 @@ final class NodeHealth {
     private static final long MAX_AVOIDED_NANOS = 16 * FIRST_AVOIDED_NANOS;
 
     private long heardNanos = System.nanoTime();
+
+    /** The duration of the request that has ended last. */
+    private long tookNanos;
+
     private boolean isSilent;
     private long avoidedNanos;
     private long avoidedUntilNanos = heardNanos;
 
     /** A request has ended, in whatever way. */
-    synchronized void ended(long nowNanos) {
+    synchronized void ended(long sentNanos, long nowNanos) {
+        tookNanos = nowNanos - sentNanos;
         heardNanos = nowNanos;
         isSilent = false;
     }
@@ -31,6 +36,12 @@ final class NodeHealth {
             avoidedNanos = Math.max(FIRST_AVOIDED_NANOS, Math.min(MAX_AVOIDED_NANOS, doubled));
             avoidedUntilNanos = nowNanos + avoidedNanos;
         }
+    }
+
+    /** Whether the node seems no faster than one that has left a request unanswered since {@code sentNanos}. */
+    synchronized boolean isAsSlow(long sentNanos, long nowNanos) {
+        boolean isRecent = nowNanos - heardNanos < 4 * tookNanos;
+        return isSilent || (isRecent && tookNanos > nowNanos - sentNanos);
     }
 
     synchronized boolean isSlow(long nowNanos) {

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 final class Race {
     private static final int MAX_COPIES = 4;
 
+    /** A request that has waited this long is hedged even if the other nodes seem slow too. */
+    private static final long MAX_STALL_NANOS = 100_000_000;
+
     private record Copy(String node, boolean isFirst, long sentNanos, CompletableFuture<List<Answer>> answers) {}
 
     private final Call call;
@@ -64,7 +67,8 @@ final class Race {
     private void send(String node) {
         asked.add(node);
         Copy copy = new Copy(node, asked.size() == 1, System.nanoTime(), sender.apply(node));
-        copy.answers.whenComplete((answers, cancelled) -> router.healthOf(node).ended(System.nanoTime()));
+        copy.answers.whenComplete(
+                (answers, cancelled) -> router.healthOf(node).ended(copy.sentNanos, System.nanoTime()));
         inFlight.add(copy);
     }
 
@@ -104,11 +108,24 @@ final class Race {
             return await(0);
         }
         Optional<String> next = router.hedgeFor(routing.path(), asked);
-        if (next.isPresent() && hedging.hedges.trySpend()) {
+        if (next.isPresent() && mayHelp(next.get()) && hedging.hedges.trySpend()) {
             send(next.get());
             call.hedged();
         }
         return await(2 * waitNanos);
+    }
+
+    /**
+     * False if the whole cluster seems to stall, which hedges would only prolong: this node is as slow as the first, or
+     * an earlier hedge is.
+     */
+    private boolean mayHelp(String node) {
+        long sentNanos = inFlight.get(0).sentNanos;
+        long nowNanos = System.nanoTime();
+        boolean isLoadBalancer = asked.contains(node);
+        return isLoadBalancer
+                || nowNanos - sentNanos > MAX_STALL_NANOS
+                || (inFlight.size() == 1 && !router.healthOf(node).isAsSlow(sentNanos, nowNanos));
     }
 
     private @Nullable Copy takeEnded() {
