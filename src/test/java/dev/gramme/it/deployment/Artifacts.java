@@ -18,17 +18,33 @@ final class Artifacts {
     private static final Path ROOT = Path.of("target/deployment").toAbsolutePath();
     private static final Map<String, AtomicBoolean> MADE = new ConcurrentHashMap<>();
 
+    /** The output of {@code ./gramme release}, which then replaces this build; empty if there is none. */
+    private static final String RELEASE_FILES = System.getenv().getOrDefault("DEPLOY_RELEASE", "");
+
+    private static final String FROM_BUILD = """
+            cp -a --parents gramme deploy target/gramme-runner target/quarkus-app "$to"
+            rm -rf "$to/deploy/certificates"
+            """;
+
+    private static final String FROM_RELEASE = """
+            for archive in "$DEPLOY_RELEASE"/*.tar.gz; do tar -xf "$archive" -C "$to/target" --strip-components 1; done
+            mv "$to/target/gramme" "$to/target/deploy" "$to"
+            rm -r "$to/deploy/helm/gramme"
+            tar -xf "$DEPLOY_RELEASE"/*-chart.tgz -C "$to/deploy/helm"
+            cp "$DEPLOY_RELEASE"/*-native-*.deb "$to/gramme.deb"
+            """;
+
     private Artifacts() {}
 
     /** A built checkout without sources, in which the manual's commands can leave their files. */
     static Path checkout() {
         Path checkout = ROOT.resolve("checkout");
-        once("checkout", () -> Host.HERE.run("""
-                rm -rf '%1$s' && mkdir -p '%1$s'
-                cp -a --parents gramme .dockerignore deploy src/main/docker src/main/packages '%1$s'
-                cp -a --parents target/gramme-runner target/quarkus-app '%1$s'
-                rm -rf '%1$s/deploy/certificates'
-                """.formatted(checkout)));
+        String script = """
+                to='%s'
+                rm -rf "$to" && mkdir -p "$to/target"
+                cp -a --parents .dockerignore src/main/docker src/main/packages "$to"
+                """.formatted(checkout);
+        once("checkout", () -> Host.HERE.run(script + (RELEASE_FILES.isEmpty() ? FROM_BUILD : FROM_RELEASE)));
         return checkout;
     }
 
@@ -74,6 +90,9 @@ final class Artifacts {
     }
 
     static Path debianPackage() throws IOException {
+        if (!RELEASE_FILES.isEmpty()) {
+            return checkout().resolve("gramme.deb");
+        }
         return debianPackage(Path.of("").toAbsolutePath(), "native target/gramme-runner", ROOT.resolve("package"));
     }
 
