@@ -34,6 +34,7 @@ final class Race {
     private final List<Copy> inFlight = new ArrayList<>();
     private final List<List<Answer>> ended = new ArrayList<>();
     private long delayNanos;
+    private long stallEndNanos;
     private long lastHedgeNanos;
 
     /** @param sender sends a copy to a node, and returns an answer for each of the request's parts */
@@ -59,6 +60,7 @@ final class Race {
      */
     CompletableFuture<List<List<Answer>>> run(String node, long hedgeDelayNanos, long patienceNanos) {
         delayNanos = hedgeDelayNanos;
+        stallEndNanos = System.nanoTime() + Math.min(MAX_STALL_NANOS, patienceNanos / 4);
         lastHedgeNanos = System.nanoTime() + patienceNanos / 2;
         send(node);
         return await(delayNanos);
@@ -108,11 +110,15 @@ final class Race {
             return await(0);
         }
         Optional<String> next = router.hedgeFor(routing.path(), asked);
-        if (next.isPresent() && mayHelp(next.get()) && hedging.hedges.trySpend()) {
+        long stallLeftNanos = stallEndNanos - System.nanoTime();
+        if (stallLeftNanos > 0 && next.isPresent() && !mayHelp(next.get())) {
+            return await(Math.min(2 * waitNanos, stallLeftNanos));
+        }
+        if (next.isPresent() && hedging.hedges.trySpend()) {
             send(next.get());
             call.hedged();
         }
-        return await(2 * waitNanos);
+        return await(2 * Math.max(waitNanos, delayNanos));
     }
 
     /**
@@ -123,9 +129,7 @@ final class Race {
         long sentNanos = inFlight.get(0).sentNanos;
         long nowNanos = System.nanoTime();
         boolean isLoadBalancer = asked.contains(node);
-        return isLoadBalancer
-                || nowNanos - sentNanos > MAX_STALL_NANOS
-                || (inFlight.size() == 1 && !router.healthOf(node).isAsSlow(sentNanos, nowNanos));
+        return isLoadBalancer || (inFlight.size() == 1 && !router.healthOf(node).isAsSlow(sentNanos, nowNanos));
     }
 
     private @Nullable Copy takeEnded() {
