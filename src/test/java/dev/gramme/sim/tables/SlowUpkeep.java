@@ -18,6 +18,7 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.clients.DeletingClient;
 import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Write;
 import java.util.List;
 import java.util.SortedMap;
@@ -32,6 +33,10 @@ final class SlowUpkeep extends TablesOfProcess {
     private static final int PAUSE_MILLIS = 500;
     private static final DeletionSettings DELETES = new DeletionSettings(8, 1_500, 200, 300, 700, 2_500);
 
+    /** The buckets whose writes the history must know. The upkeep may take over a delete that a client began. */
+    private static final List<String> RECORDED =
+            List.of(BackgroundDeletes.RECORDS.bucket(), Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS);
+
     private final Randomness random;
     private final LocalClient recorded;
     private final Consumer<Key> beforeRemoval;
@@ -40,7 +45,7 @@ final class SlowUpkeep extends TablesOfProcess {
     private boolean isStopped;
 
     /**
-     * @param writes of the records of background deletes, which the history judges like all plain writes
+     * @param writes of background deletes outside tables, which the history judges like all plain writes
      * @param beforeRemoval is told of each item that is about to be removed
      */
     SlowUpkeep(
@@ -87,7 +92,7 @@ final class SlowUpkeep extends TablesOfProcess {
 
     @Override
     public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
-        if (command.key().bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
+        if (RECORDED.contains(command.key().bucket())) {
             recorded.put(command, then);
         } else {
             beforeRemoval.accept(command.key());
