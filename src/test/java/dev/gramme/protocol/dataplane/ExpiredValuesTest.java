@@ -2,6 +2,9 @@ package dev.gramme.protocol.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
@@ -26,6 +29,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.pace.ReclaimPace;
+import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +37,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -111,6 +116,40 @@ class ExpiredValuesTest {
         assertThat(nodes.put(first, new PutCommand(KEY, CausalContext.EMPTY, 0, other, FOR_A_SECOND)))
                 .isInstanceOf(PutOutcome.Failed.class);
         assertThat(nodes.held(first, KEY).hasStubs()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SIBLINGS, /tags/~*", "MERGE, /tags/0"})
+    void an_expired_sibling_leaves_no_index_entry_behind(ConflictPolicy policy, String field) {
+        Index index = new Index("tag", List.of(field, "/due"), 1, false);
+        nodes.put(first, tagged(1, RequestOptions.DEFAULT));
+        nodes.put(first, tagged(2, FOR_A_SECOND));
+        nodes.bucket(BucketProperties.builder(KEY.bucket())
+                .policy(policy)
+                .quorums(2, 2)
+                .indexes(new Indexes(List.of(index), true))
+                .build());
+        nodes.pass(UNTIL_RECLAIMED_MILLIS);
+        assertThat(entries(index)).hasSize(1);
+
+        CausalContext seen = nodes.held(first, KEY).context();
+        nodes.put(first, new PutCommand(KEY, seen, 0, Content.delete(), RequestOptions.DEFAULT));
+        nodes.pass(500);
+
+        assertThat(entries(index)).isEmpty();
+    }
+
+    private static PutCommand tagged(int due, RequestOptions options) {
+        Bytes json = Bytes.utf8("{\"tags\":[\"a\"],\"due\":%d,\"text\":\"%s\"}".formatted(due, VALUE));
+        return new PutCommand(KEY, CausalContext.EMPTY, 0, Content.value(json, "application/json"), options);
+    }
+
+    private List<Key> entries(Index index) {
+        return nodes.disks.get(first).owned.keySet().stream()
+                .filter(key -> key.bucket().equals(Entries.bucketOf(KEY.bucket(), index)))
+                .filter(key ->
+                        nodes.held(first, key).unexpired(nodes.wallMillis()).latestValue() != null)
+                .toList();
     }
 
     @Test

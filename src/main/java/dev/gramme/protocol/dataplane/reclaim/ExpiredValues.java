@@ -1,5 +1,6 @@
 package dev.gramme.protocol.dataplane.reclaim;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
@@ -136,6 +137,17 @@ public final class ExpiredValues {
                 : view.newestFormatOfAll() >= Formats.STUBS;
     }
 
+    /**
+     * Whether index entries that outlive the expired values may depend on them. The entries of an array or a document
+     * are computed from all siblings together, and the next write must compute the same ones to remove them.
+     */
+    private static boolean isNeededByIndex(ReplicaStore.Entry entry, long expiredMillis, EventContext event) {
+        BucketProperties bucket = event.cluster().bucket(entry.key().bucket());
+        return !entry.state().unexpired(expiredMillis).values().isEmpty()
+                && bucket.indexes().all().stream()
+                        .anyMatch(index -> index.isOverArray() || bucket.policy() == ConflictPolicy.MERGE);
+    }
+
     /** Handles one page at a time, and leaves failures to the next pass. */
     private final class PartitionSearch {
         private final int partition;
@@ -215,7 +227,7 @@ public final class ExpiredValues {
                     if (readsStrongKeys) {
                         strong.add(entry);
                     }
-                } else if (entry.state().register() == null) {
+                } else if (entry.state().register() == null && !isNeededByIndex(entry, found.expiredMillis, event)) {
                     VersionSet state = Stub.inPlaceOfExpired(entry.state(), found.expiredMillis);
                     // The key may have been written, renewed or purged during the read.
                     if (state.hasStubs() && store.digest(partition, entry.key()) == StateDigest.of(state)) {
