@@ -7,6 +7,7 @@ import dev.gramme.client.Bucket;
 import dev.gramme.client.Gramme;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -64,6 +65,20 @@ class DiscoveryTest {
             ring.changeMember(1, "up", false);
 
             FakeRing.awaitReadsFrom(gramme, "2");
+        }
+    }
+
+    @Test
+    void a_member_that_has_come_back_gets_three_seconds_to_settle() {
+        ring.changeMember(2, "up", false);
+        try (Gramme gramme = connect()) {
+            FakeRing.awaitReadsFrom(gramme, "0", "1");
+
+            long backNanos = System.nanoTime();
+            ring.changeMember(2, "up", true);
+            FakeRing.awaitReadsFrom(gramme, "0", "1", "2");
+
+            assertThat(Duration.ofNanos(System.nanoTime() - backNanos)).isGreaterThan(Duration.ofSeconds(3));
         }
     }
 

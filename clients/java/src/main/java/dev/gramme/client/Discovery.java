@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,7 @@ final class Discovery {
 
     private final NodeRequests nodes;
     private final NodeRequests anonymous;
+    private final Consumer<String> onArrival;
     private final boolean needsTls;
     private final boolean usesAddresses;
     private final AtomicInteger turn =
@@ -42,7 +44,9 @@ final class Discovery {
     private volatile CompletableFuture<KnownRing> fetch = completedFuture(ring);
     private long nextFetchNanos = System.nanoTime();
 
-    Discovery(Nodes nodes, HttpTransport transport, boolean isEnabled) {
+    /** @param onArrival gets the URL of each member that has joined, restarted or come back */
+    Discovery(Nodes nodes, HttpTransport transport, boolean isEnabled, Consumer<String> onArrival) {
+        this.onArrival = onArrival;
         this.nodes = new NodeRequests(nodes, transport, false);
         this.anonymous = new NodeRequests(nodes.withoutCredentials(), transport, false);
         this.needsTls = nodes.urls().stream().anyMatch(url -> url.startsWith("https:"));
@@ -120,6 +124,7 @@ final class Discovery {
             // An older ring is that of a node that lags, unless the whole cluster has been replaced.
             if (next.version() >= ring.version()
                     || ring.members().values().stream().noneMatch(each -> each.isUsable(nowNanos))) {
+                next.arrivalsSince(ring).forEach(onArrival);
                 ring = usesAddresses && next.size() > 1 ? next : next.withoutAddresses();
             }
         } else if (answer.status() < 500) {

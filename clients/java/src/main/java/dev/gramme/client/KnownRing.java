@@ -69,6 +69,14 @@ record KnownRing(
                 byPartition);
     }
 
+    /** Returns the URLs whose processes the earlier ring does not show as up; none if it shows no member at all. */
+    List<String> arrivalsSince(KnownRing earlier) {
+        return members.values().stream()
+                .filter(member -> !earlier.members.isEmpty() && !member.equals(earlier.members.get(member.url)))
+                .map(member -> member.url)
+                .toList();
+    }
+
     KnownRing withoutAddresses() {
         return new KnownRing(tag, version, allowsHedgedWrites, size, Map.of(), List.of());
     }

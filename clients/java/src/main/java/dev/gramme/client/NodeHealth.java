@@ -5,6 +5,9 @@ final class NodeHealth {
     private static final long FIRST_AVOIDED_NANOS = 1_000_000_000L;
     private static final long MAX_AVOIDED_NANOS = 16 * FIRST_AVOIDED_NANOS;
 
+    /** A returning node must reconnect to its peers, and refuses some writes for this long after a pause. */
+    private static final long SETTLING_NANOS = 3_000_000_000L;
+
     private long heardNanos = System.nanoTime();
 
     /** The duration of the request that has ended last. */
@@ -36,6 +39,11 @@ final class NodeHealth {
             avoidedNanos = Math.max(FIRST_AVOIDED_NANOS, Math.min(MAX_AVOIDED_NANOS, doubled));
             avoidedUntilNanos = nowNanos + avoidedNanos;
         }
+    }
+
+    /** The node has joined, restarted or come back. */
+    synchronized void arrived(long nowNanos) {
+        avoidedUntilNanos = nowNanos + SETTLING_NANOS;
     }
 
     /** Whether the node seems no faster than one that has left a request unanswered since {@code sentNanos}. */

@@ -30,7 +30,8 @@ final class Router {
 
     Router(Nodes nodes, HttpTransport transport, boolean discovers, boolean hedges) {
         this.nodes = nodes;
-        this.discovery = new Discovery(nodes, transport, discovers);
+        this.discovery =
+                new Discovery(nodes, transport, discovers, url -> healthOf(url).arrived(System.nanoTime()));
         this.requests = new NodeRequests(nodes, transport, discovers || hedges);
     }
 
