@@ -1,6 +1,6 @@
 /**
- * Limits how often something happens, for {@code http} and {@code transport}. Callers pass in the time. The package is
- * not part of {@code model}, because several threads may share a limit.
+ * Limits how often something happens, for {@code http}, {@code runtime} and {@code transport}. The package is not part
+ * of {@code model}, because its classes use locks and timers.
  */
 @NullMarked
 package dev.gramme.rate;

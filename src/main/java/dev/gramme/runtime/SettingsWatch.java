@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.rate.PeriodicTimer;
 import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.settings.AnnouncedSettings;
@@ -47,7 +48,7 @@ final class SettingsWatch implements AutoCloseable {
     }
 
     void start() {
-        timer = vertx.setPeriodic(INTERVAL_MILLIS, ignored -> {
+        timer = PeriodicTimer.start(vertx, INTERVAL_MILLIS, () -> {
             askIfAnyIsNew();
             logNewProblems();
         });

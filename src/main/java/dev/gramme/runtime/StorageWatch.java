@@ -1,6 +1,7 @@
 package dev.gramme.runtime;
 
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.rate.PeriodicTimer;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.log.DiskLog;
 import dev.gramme.runtime.log.RebuildLog;
@@ -59,7 +60,7 @@ final class StorageWatch implements AutoCloseable {
     }
 
     void start() {
-        timer = vertx.setPeriodic(1, INTERVAL_MILLIS, ignored -> poll());
+        timer = PeriodicTimer.startNow(vertx, INTERVAL_MILLIS, this::poll);
     }
 
     void statusChanged(StorageStatus status) {

@@ -2,6 +2,7 @@ package dev.gramme.transport;
 
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.link.SendWindow;
+import dev.gramme.rate.PeriodicTimer;
 import io.netty.buffer.ByteBuf;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -119,7 +120,8 @@ final class Link {
                 .drainHandler(drained -> owner.writable())
                 .exceptionHandler(this::failed)
                 .closeHandler(closed -> end("the peer closed the connection"));
-        timer = loop.vertx().setPeriodic(Math.min(bounds.pingMillis(), bounds.connectTimeoutMillis()), this::tick);
+        timer = PeriodicTimer.start(
+                loop.vertx(), Math.min(bounds.pingMillis(), bounds.connectTimeoutMillis()), this::tick);
         ping();
     }
 
@@ -192,7 +194,7 @@ final class Link {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
     }
 
-    private void tick(long timerId) {
+    private void tick() {
         long silentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - silentSinceNanos);
         int patienceMillis = open ? bounds.silentMillis() : bounds.connectTimeoutMillis();
         boolean isPeerPatient = answeredBytes > 0 && owner.peerFormat() >= Formats.STRIPES;

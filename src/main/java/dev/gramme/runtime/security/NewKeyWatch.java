@@ -2,6 +2,7 @@ package dev.gramme.runtime.security;
 
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
+import dev.gramme.rate.PeriodicTimer;
 import dev.gramme.runtime.loops.ControlLoop;
 import io.vertx.core.Vertx;
 import java.io.UncheckedIOException;
@@ -32,7 +33,7 @@ public final class NewKeyWatch implements AutoCloseable {
     }
 
     public void start() {
-        timer = vertx.setPeriodic(1, INTERVAL_MILLIS, ignored -> runBlocking(this::poll));
+        timer = PeriodicTimer.startNow(vertx, INTERVAL_MILLIS, () -> runBlocking(this::poll));
     }
 
     private void runBlocking(Runnable task) {

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.security;
 
+import dev.gramme.rate.PeriodicTimer;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
@@ -106,9 +107,10 @@ public class NodeCertificates {
                 onNodesChange.run();
             }
         });
-        vertx.setPeriodic(
+        PeriodicTimer.start(
+                vertx,
                 WatchedCertificates.REREAD_MILLIS,
-                timer -> vertx.executeBlocking(poll, false)
+                () -> vertx.executeBlocking(poll, false)
                         .onFailure(e -> LOG.error(
                                 "can't reload the certificates; restart the node if you have renewed them", e)));
     }

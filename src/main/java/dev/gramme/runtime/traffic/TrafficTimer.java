@@ -1,5 +1,6 @@
 package dev.gramme.runtime.traffic;
 
+import dev.gramme.rate.PeriodicTimer;
 import io.vertx.core.Vertx;
 import java.util.concurrent.Executors;
 import org.jboss.logging.Logger;
@@ -20,9 +21,10 @@ public final class TrafficTimer implements AutoCloseable {
 
     public void start() {
         Runnable collect = () -> traffic.collect(System.nanoTime());
-        timer = vertx.setPeriodic(
+        timer = PeriodicTimer.start(
+                vertx,
                 1_000,
-                ignored -> vertx.executeBlocking(Executors.callable(collect), false)
+                () -> vertx.executeBlocking(Executors.callable(collect), false)
                         .onFailure(e -> Logger.getLogger("gramme")
                                 .warn("the traffic of the last second could not be counted", e)));
     }
