@@ -8,6 +8,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.paging.KeyListing;
 import dev.gramme.protocol.paging.ListPosition;
@@ -116,7 +117,10 @@ public final class Lister {
     }
 
     private void list(Listing listing, int partition, KeyRange range, int attempt) {
-        NodeProcess process = cluster.serving().isEmpty() ? null : random.pick(cluster.serving());
+        boolean isLocal = cluster.sites().areApart() && listing.strict() && listing.number() % 2 == 0;
+        List<NodeProcess> nodes =
+                isLocal && listing.last() && attempt == MAX_ATTEMPTS ? inSitesWithOwner(partition) : cluster.serving();
+        NodeProcess process = nodes.isEmpty() ? null : random.pick(nodes);
         if (process == null) {
             ended(listing, "no node serves");
             return;
@@ -125,7 +129,6 @@ public final class Lister {
                 .withQuorum(listing.strict() ? Quorum.STRICT : Quorum.SLOPPY)
                 .withR(listing.r())
                 .withTimeoutMillis(TIMEOUT_MILLIS);
-        boolean isLocal = cluster.sites().areApart() && listing.strict() && listing.number() % 2 == 0;
         RequestOptions options = isLocal ? asked.withQuorum(Quorum.LOCAL) : asked;
         int r = cluster.sites().quorumOf(options, listing.r());
         cluster.sites().recordStart(process.node(), options);
@@ -180,6 +183,14 @@ public final class Lister {
                     }
                 })
                 .run(reply -> process.list(command, reply));
+    }
+
+    /** If N is less than the number of sites, only these nodes can serve a local quorum. */
+    private List<NodeProcess> inSitesWithOwner(int partition) {
+        List<NodeId> owners = cluster.rings().settled().owners(partition);
+        return cluster.serving().stream()
+                .filter(process -> !process.view().sites().near(owners).isEmpty())
+                .toList();
     }
 
     /** A survey counts as a listing of its own, whose pages are checked like all others. */
