@@ -13,6 +13,3 @@ sed -i "s|\"gramme $version\"|\"gramme $1\"|" src/main/java/dev/gramme/cli/Main.
 sed -i -E "s/^(version|appVersion): .*/\1: ${1%-SNAPSHOT}/" deploy/helm/gramme/Chart.yaml
 sed -i -E "/\"name\": \"gramme-client\"/ { n; s|$version|$1| }" clients/typescript/package{,-lock}.json
 sed -i "s/^version = .*/version = \"${1/-SNAPSHOT/.dev0}\"/" clients/python/pyproject.toml
-if [[ $1 != *-SNAPSHOT ]]; then
-  sed -i "s|^This version is not released yet.*|Tag \`v$1\`.|" docs/operate/upgrade.md
-fi

@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Makes the fixtures in the directory 0.6.0 beside this script, from a checkout of that version:
+# Records the fixtures of the version below from a built checkout of it, and names that checkout's commit as the release
+# in docs/operate/upgrade.md:
 #
-#   git worktree add --detach ../released v0.6.0 && ../released/gramme --version     # builds it
+#   git worktree add --detach ../released COMMIT && ../released/gramme --version     # builds it
 #   src/test/resources/released/make.sh ../released
 #
 # If the checkout also has a native executable, the nodes and commands use it, which is much faster. The script needs
@@ -15,6 +16,8 @@ unset CDPATH
 version=0.6.0
 released=$(cd "$1" && pwd)
 fixtures=$(cd "$(dirname "$0")" && pwd)/$version
+upgrade_page=$(cd "$(dirname "$0")/../../../.." && pwd)/docs/operate/upgrade.md
+commit=$(git -C "$released" rev-parse --short=8 HEAD)
 work=$(mktemp -d)
 out=$work/fixtures
 mkdir "$out"
@@ -427,7 +430,7 @@ for jar in app/*.jar quarkus/*.jar; do
   rm -r "$work/unpacked"
 done
 zip -q -r -9 -X "$out/program.zip" .
-git -C "$released" archive -9 -o "$out/deployment.zip" HEAD \
+git -C "$released" archive -9 -o "$out/deployment.zip" "$commit" \
   .ci/release .dockerignore LICENSE deploy gramme pom.xml src/main/docker src/main/packages
 cd /
 
@@ -444,4 +447,6 @@ unzip -qt "$out/closed.zip" marks buckets.copy
 
 rm -rf "$fixtures"
 mv "$out" "$fixtures"
+sed -i -E "/^## Version ${version%.0}$/,+2 s/^(This version is not released yet|Commit \w+)/Commit $commit/" "$upgrade_page"
+grep -q "^Commit $commit" "$upgrade_page" || fail "the fixtures are recorded, but upgrade.md has no place for $commit"
 rm -r "$work"
