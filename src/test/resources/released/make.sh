@@ -6,14 +6,14 @@
 #   src/test/resources/released/make.sh ../released
 #
 # If the checkout also has a native executable, the nodes and commands use it, which is much faster. The script needs
-# the ports 24801 to 24814 of loopback, curl 7.75 or later, zip and unzip.
+# the ports 24801 to 24814 of loopback, curl 7.75 or later, npm, zip and unzip.
 #
-# Earlier fixtures are named after the commit of their release. Each is from this script as of the next release, except
-# that those of 8d6e875 are from commit 85476ebd, and those of 3c9524ec from commit 71917146.
+# Fixtures before 0.6.0 are named after the commit of their release. Each is from this script as of the next release,
+# except that those of 8d6e875 are from commit 85476ebd, and those of 3c9524ec from commit 71917146.
 set -Eeu -o pipefail
 unset CDPATH
 
-version=0.6.0
+version=0.7.0
 released=$(cd "$1" && pwd)
 fixtures=$(cd "$(dirname "$0")" && pwd)/$version
 upgrade_page=$(cd "$(dirname "$0")/../../../.." && pwd)/docs/operate/upgrade.md
@@ -118,12 +118,15 @@ table() {
         {"AttributeName":"city","KeyType":"HASH"},{"AttributeName":"nr","KeyType":"HASH"},
         {"AttributeName":"hits","KeyType":"RANGE"},{"AttributeName":"id","KeyType":"RANGE"}]}]}'
 }
+# partitions BUCKET/KEYS: prints the partition of each key in a pattern of curl's
+partitions() { curl "${patiently[@]}" -w '\n' "$(url 1)/v1/explain/$1" | sed -nE 's/.*"partition": ?([0-9]+).*/\1/p'; }
 many() { printf "$1%.0s" $(seq "$2"); }
 
 # write NAME NODE NODE: writes values of each kind, through both nodes, under keys with NAME in them
 write() {
   local name=$1 a=$2 b=$3 context i
   for i in 1 2 3 4 5 6 7 8; do put "$a" "plain/$name-$i" "value $i of $name" >/dev/null; done
+  for i in 1 2 3 4; do put "$a" "converted/$name-$i" strong >/dev/null; done
   for i in 1 2 3 4; do
     put "$a" "carts/$name-$i" milk -H "Idempotency-Key: first of $name-$i" >/dev/null
     put "$b" "carts/$name-$i" bread >/dev/null
@@ -217,11 +220,12 @@ write_streamed_keys() {
   patch "$b" "posts/$1" '{"append":{"/tags":["tea"]}}'
 }
 
-# Two writes that their client has hedged, of which the second replaces the first.
+# Writes that their client has hedged: two puts, of which the second replaces the first, and two changes of a document.
 write_resent() {
-  local context
+  local context n
   context=$(put "$2" "resent/$1" first -H "$(second_attempt)")
   put "$3" "resent/$1" second -H "$(second_attempt)" -H "Gramme-Context: $context" >/dev/null
+  for n in "$2" "$3"; do patch "$n" "counters/$1" '{"increment":{"/visits":1}}' -H "$(second_attempt)"; done
 }
 second_attempt() {
   local millis
@@ -291,6 +295,7 @@ help() {
   done
 }
 help >"$out/help.txt"
+"$released/.ci/release/npm.sh" "$work"
 
 # A secured ring of four nodes in three sites, of which the fourth has joined later, and purged tombstones.
 for n in 1 2 3; do start $n --collect-after 2; done
@@ -310,6 +315,7 @@ bucket 1 latest '{"conflictPolicy":"last-write-wins","w":3}'
 bucket 2 sessions '{"ttlSeconds":300000000}'
 bucket 3 newest '{"resolve":"latest"}'
 bucket 1 profiles '{"conflictPolicy":"merge"}'
+bucket 1 counters '{"conflictPolicy":"merge"}'
 bucket 2 accounts '{"consistency":"strong"}'
 bucket 3 orders '{"records":true,"indexes":{"city":["/city","/total"]}}'
 bucket 1 bank '{"consistency":"strong"}'
@@ -344,6 +350,9 @@ for n in 1 2 3 4; do ready $n; done
 for n in 1 2; do await answers $n '/v1/kv/orders?index=city&equals=Rome' 200; done
 for n in 1 2; do await answers $n /v1/kv/accounts/none 404; done
 gramme delete bulk --all --yes --url "$(url 2)"
+# These keys are deleted before their bucket becomes strong, so their next writes record a plain past.
+for key in converted/{early,late}-{1..4}; do put 1 "$key?w=3" plain >/dev/null; delete 1 "$key?w=3"; done
+bucket 1 converted '{"consistency":"strong"}'
 write early 1 2
 for i in 1 2 3 4; do put 1 "sessions/future-stub-$i" "$(many 'not expired ' 50)" >/dev/null; done
 # This item is so large that its index entry gets a projection.
@@ -352,6 +361,7 @@ dynamodb 1 PutItem '{"TableName":"articles",
 # The first node owns this key. Its run records so many tombstones as a stretch.
 await queue mail put 301 ',"text":"job"'
 await queue mail delete 300
+neighbours=$(partitions 'noise/[1-600]' | grep -nx "$(partitions queues/mail)" | cut -d : -f 1)
 for i in $(seq 16); do put 1 "latest/overwritten-$i" "in a newer run" >/dev/null; done
 bucket 1 ended '{"changes":"none","w":0}'
 put 1 "bytes/large" "$(many 'so large that a backup reads only what has changed beside it ' 2000)" >/dev/null
@@ -388,6 +398,9 @@ is_compacted() { [ "$(du -sk "$work/n1/partitions" | cut -f 1)" -lt 900 ]; }
 await is_compacted
 crash 4
 write late 1 2
+# The next run in the queue's partition gets pages of digests and of traits, because only zip compresses these values.
+head -c 5000 /dev/urandom >"$work/noise"
+for i in $neighbours; do put 1 "noise/$i" "@$work/noise" >/dev/null; done
 start_transactions 16
 crash 3
 stop_transactions 16
@@ -409,11 +422,13 @@ stop 1
 crash 2
 keep closed "$work/n1" "${directory_listing[@]}"
 
-# The storage notices a missing file when it is opened, and remembers that its partition is damaged.
-files=("$work"/n1/partitions/*.mv)
+# The storage notices a missing file when it is opened, and remembers that its partition is damaged. It also
+# remembers that the other partitions were only copied.
+cp -r "$work/n1" "$work/copy"
+files=("$work"/copy/partitions/*.mv)
 rm "${files[0]}"
-"${java[@]}" -cp "$classes" "${directory_listing[0]}" "$work/n1" n1 >/dev/null
-keep damaged "$work/n1" "${directory_listing[@]}"
+"${java[@]}" -cp "$classes" "${directory_listing[0]}" "$work/copy" n1 >/dev/null
+keep damaged "$work/copy" "${directory_listing[@]}"
 
 # The program itself, without its libraries, which each build has, and without the pages that show its API.
 mkdir "$work/program"
@@ -434,19 +449,22 @@ git -C "$released" archive -9 -o "$out/deployment.zip" "$commit" \
   .ci/release .dockerignore LICENSE deploy gramme pom.xml src/main/docker src/main/packages
 cd /
 
-holds killed '^pending update' ' | locked ' '^hints for n3' '^hints for n4' '^resent/late'
-holds closed '^cluster ' '^queues/mail/301 '
+holds killed '^pending update' ' | locked ' '^hints for n3' '^hints for n4' '^resent/late' '^converted/late.* past='
+holds closed '^cluster ' '^queues/mail/301 ' '^noise/' '^format of n2'
+holds messages '^AbsenceRequest ' '^LastWords '
 holds backup '^#dynamodb.articles.* value=[^ ]'
 holds damaged '^damaged partition'
 holds encrypted '^access key .* signs='
 for name in backup encrypted; do holds $name '^setup ' '^partition .*\[.*,.*,.*]'; done
 for name in killed closed backup encrypted; do
   holds $name type=gramme/stub ' | resent .* replaced=true' ' | resent .* replaced=false'
+  holds $name '^converted/.* | plain past=' '^counters/.* | resent '
 done
 unzip -qt "$out/closed.zip" marks buckets.copy
 
 rm -rf "$fixtures"
 mv "$out" "$fixtures"
+mv "$work/gramme-$version-client-npm.tgz" "$fixtures/../typescript/$version.tgz"
 sed -i -E "/^## Version ${version%.0}$/,+2 s/^(This version is not released yet|Commit \w+)/Commit $commit/" "$upgrade_page"
 grep -q "^Commit $commit" "$upgrade_page" || fail "the fixtures are recorded, but upgrade.md has no place for $commit"
 rm -r "$work"

@@ -48,14 +48,15 @@ final class Artifacts {
         return checkout;
     }
 
-    /** The same for the latest release, which runs on the JVM. It goes without a start cache, to save a minute. */
+    /** The same for the previous release, which runs on the JVM. It goes without a start cache, to save a minute. */
     static Path released() {
         Path released = ROOT.resolve("released");
         once("released", () -> {
             Host.HERE.run("rm -rf '" + released + "'");
-            Release.V0_6.unpack("deployment", released);
             try {
-                ReleasedBuild.unpack(Release.V0_6, released.resolve("target/quarkus-app"));
+                Release previous = Release.beforeThisBuild().getLast();
+                previous.unpack("deployment", released);
+                ReleasedBuild.unpack(previous, released.resolve("target/quarkus-app"));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

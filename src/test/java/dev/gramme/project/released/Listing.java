@@ -27,6 +27,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.hints.Hints;
@@ -75,6 +76,9 @@ public final class Listing {
         ring(lines, Objects.requireNonNull(storage.loadTopology()));
         buckets(lines, buckets(storage));
         accessKeys(lines, storage.loadAccessKeys(() -> {}));
+        if (storage.loadMarks() instanceof byte[] marks) {
+            SavedMarks.decode(marks).formats().forEach((id, format) -> lines.add("format of " + id + ": " + format));
+        }
         for (int partition = 0; partition < Release.PARTITIONS; partition++) {
             lines.add("partition " + partition + " collected=" + storage.store().purgedFence(partition) + " promised="
                     + storage.store().promisedFence(partition));
@@ -192,7 +196,7 @@ public final class Listing {
 
     /**
      * A key and its state: the context, each sibling, each write that is known to be replaced or resent, the ballots,
-     * lock and unsent changes of a strong key, and a document as readers see it.
+     * lock, unsent changes and plain past of a strong key, and a document as readers see it.
      */
     public static String record(Key key, VersionSet state) {
         StringBuilder line = new StringBuilder(key.bucket())
@@ -227,6 +231,9 @@ public final class Listing {
             }
             if (!register.changes().isEmpty()) {
                 line.append(" | changes=" + text(register.changes()));
+            }
+            if (register.hasPlainPast()) {
+                line.append(" | plain past=" + context(register.plainPast()));
             }
         }
         if (state.values().stream().anyMatch(value -> value.content().isOfDocument())) {

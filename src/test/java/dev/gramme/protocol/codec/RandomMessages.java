@@ -398,7 +398,7 @@ final class RandomMessages {
         Version version = new Version(new Dot(number(), 1 + count()), number(), content());
         KeyLock lock =
                 random.nextBoolean() ? null : new KeyLock(bytes(16), new Dot(number(), 1 + count()), version.dot());
-        return Register.promising(
+        VersionSet state = Register.promising(
                 Register.proposed(
                         ballot(),
                         version,
@@ -406,6 +406,7 @@ final class RandomMessages {
                         lock,
                         random.nextBoolean() ? Bytes.EMPTY : Bytes.utf8("a stream, changes")),
                 ballot());
+        return random.nextBoolean() ? state : Register.withPlainPast(state, causalContext());
     }
 
     private KeyRange range() {
