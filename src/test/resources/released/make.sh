@@ -404,7 +404,7 @@ for i in $neighbours; do put 1 "noise/$i" "@$work/noise" >/dev/null; done
 start_transactions 16
 crash 3
 stop_transactions 16
-for i in 1 2 3 4 5 6 7 8; do put 1 "orders/pending-$i/2026-02-01" '{"city":"City '$i'","total":1}' >/dev/null; done
+for i in $(seq 32); do put 1 "orders/pending-$i/2026-02-01" '{"city":"City '$i'","total":1}' >/dev/null; done
 send -o /dev/null -X DELETE "$(url 1)/v1/kv/plain?prefix=late"
 await shows 1 /v1/deletes/plain waitingFor
 for i in $(seq 16); do offer 1 "ledger/unpublished-$i" '{"sum":1}'; done
@@ -449,7 +449,8 @@ git -C "$released" archive -9 -o "$out/deployment.zip" "$commit" \
   .ci/release .dockerignore LICENSE deploy gramme pom.xml src/main/docker src/main/packages
 cd /
 
-holds killed '^pending update' ' | locked ' '^hints for n3' '^hints for n4' '^resent/late' '^converted/late.* past='
+holds killed '^pending update #orders.*pending-'
+holds killed ' | locked ' '^hints for n3' '^hints for n4' '^resent/late' '^converted/late.* past='
 holds closed '^cluster ' '^queues/mail/301 ' '^noise/' '^format of n2'
 holds messages '^AbsenceRequest ' '^LastWords '
 holds backup '^#dynamodb.articles.* value=[^ ]'
