@@ -3,6 +3,7 @@ package dev.gramme.sim.faults;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.engine.Randomness;
@@ -49,7 +50,9 @@ public final class ReplicaChanges {
 
     private void runUntilStep(int wanted) {
         Timeline timeline = cluster.timeline();
-        long endNanos = timeline.nowNanos() + LIMIT_NANOS;
+        // With small pages, each key of a transfer costs a round trip between sites, so each step gets the whole limit.
+        boolean isSlow = cluster.sites().areApart() && cluster.scenario().has(Feature.SMALL_PAGES);
+        long endNanos = timeline.nowNanos() + LIMIT_NANOS * (isSlow ? wanted - step : 1);
         while (step < wanted && timeline.nowNanos() < endNanos) {
             ringChanges.removeAllDestroyed();
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
