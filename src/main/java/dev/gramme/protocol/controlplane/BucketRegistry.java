@@ -131,6 +131,12 @@ final class BucketRegistry {
         BucketProperties asked = set.properties();
         BucketProperties present = table.catalogue()
                 .getOrDefault(asked.bucket(), BucketProperties.defaults(asked.bucket(), replicas.getAsInt()));
+        // All nodes forget the ended streams that have expired by the time of a change.
+        if (!now.isConfirmed()
+                && present.endedStreams().stream()
+                        .anyMatch(ended -> HybridLogicalClock.millis(ended.expiryTime()) <= now.wallMillis())) {
+            return new ControlEffect.BucketSet(set.request(), asked, Now.NOT_CONFIRMED);
+        }
         // The later time wins a merge, so the change must be later than the present properties, even if their time came
         // from a clock that is far ahead. Adding 2 leaves one time in between, which TableAgreement.emptied uses.
         long time = Math.max(clock.tick(now.wallMillis()), Math.max(after, present.time()) + 2);

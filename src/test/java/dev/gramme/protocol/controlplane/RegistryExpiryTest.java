@@ -51,6 +51,8 @@ class RegistryExpiryTest {
         BucketRegistry buckets = new BucketRegistry(() -> 3, new TreeMap<>(Map.of("b", bucket)));
 
         buckets.tick(UNCONFIRMED, effects);
+        ControlEvent.SetBucket change = new ControlEvent.SetBucket(1, BucketProperties.defaults("b", 3));
+        buckets.set(change, new TreeMap<>(), format -> new TreeSet<>(), UNCONFIRMED, effects);
         assertThat(buckets.table().catalogue().get("b").endedStreams()).hasSize(1);
 
         buckets.tick(CONFIRMED, effects);
