@@ -80,6 +80,9 @@ final class LocalBuckets implements Buckets {
         }
         return ask(request -> new ControlEvent.SetBucket(request, properties, named))
                 .map(answer -> {
+                    if (answer.error().equals(Now.NOT_CONFIRMED)) {
+                        throw new NotReadyException(answer.error());
+                    }
                     if (!answer.error().isEmpty()) {
                         throw new IllegalArgumentException(answer.error());
                     }
