@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -92,7 +93,8 @@ class HedgingClientIT {
         hedges.set(0);
         // On a busy machine, the client may be avoiding the node already.
         int rounds = 0;
-        for (; hedges.get() == 0 && rounds < 200; rounds++) {
+        long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        for (; hedges.get() == 0 && System.nanoTime() - endNanos < 0; rounds++) {
             given.pause();
             keys.forEach(key -> counters.patch(key, Change.increment("/n", 1)));
             given.resume();

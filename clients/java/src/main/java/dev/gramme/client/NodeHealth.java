@@ -43,7 +43,7 @@ final class NodeHealth {
 
     /** The node has joined, restarted or come back. */
     synchronized void arrived(long nowNanos) {
-        avoidedUntilNanos = nowNanos + SETTLING_NANOS;
+        avoidedUntilNanos = nowNanos + Math.max(SETTLING_NANOS, avoidedUntilNanos - nowNanos);
     }
 
     /** Whether the node seems no faster than one that has left a request unanswered since {@code sentNanos}. */
