@@ -54,11 +54,16 @@ public final class PartitionCleanup {
      * there are hints for them.
      */
     private final BitSet filledByOwners = new BitSet();
+    /**
+     * Partitions that had to be handed off when this node began to gain them. Their transfer makes them complete, so
+     * they are marked incomplete again if the change is cancelled.
+     */
+    private final BitSet notHandedOff = new BitSet();
 
     private @Nullable Topology topology;
     private long resumeNanos;
     private long nextPageNanos = Long.MIN_VALUE;
-    /** Whether a drop has failed, so that all work rests until {@link #resumeNanos}. */
+    /** Whether a write has failed, so that all work rests until {@link #resumeNanos}. */
     private boolean failed;
 
     public PartitionCleanup(
@@ -83,6 +88,7 @@ public final class PartitionCleanup {
         if (topology != null && topology.epoch() == next.epoch()) {
             return;
         }
+        Topology previous = topology == null ? next : topology;
         topology = next;
         handoffBeforeDrop.reset();
         toDrop.clear();
@@ -90,6 +96,11 @@ public final class PartitionCleanup {
             boolean isOwned = next.settled().owns(self, p);
             boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
             filledByOwners.set(p, !isOwned && (filledByOwners.get(p) || isGainedEmpty));
+            boolean isGainedWithWrites = next.gains(self, p)
+                    && !previous.gains(self, p)
+                    && !filledByOwners.get(p)
+                    && transferStore.incompletePartitions().isIncomplete(p);
+            notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || isGainedWithWrites));
             toDrop.set(p, isDroppable(p) && transferStore.holds(p));
         }
     }
@@ -110,6 +121,9 @@ public final class PartitionCleanup {
         int dropped = 0;
         boolean isPageHandedOff = false;
         for (int p = toDrop.nextSetBit(0); p >= 0 && dropped < DROPS_PER_TICK; p = toDrop.nextSetBit(p + 1)) {
+            if (notHandedOff.get(p) && !markIncomplete(p, event)) {
+                break;
+            }
             // A partition is dropped once its owners have its data and no hint is left. Until they have it, it is
             // handed off: at most one page per tick, and only when the reachable owners have received the last one.
             boolean isHandedOff = filledByOwners.get(p)
@@ -130,6 +144,22 @@ public final class PartitionCleanup {
         if (dropped > 0) {
             actorRenewal.renewActor(event.cluster(), event.out());
         }
+    }
+
+    private boolean markIncomplete(int partition, EventContext event) {
+        try {
+            transferStore.incompletePartitions().markIncomplete(partition);
+            notHandedOff.clear(partition);
+            return true;
+        } catch (RuntimeException notWritten) {
+            pause(event);
+            return false;
+        }
+    }
+
+    private void pause(EventContext event) {
+        failed = true;
+        resumeNanos = event.nanosIn(RETRY_MILLIS);
     }
 
     private void drop(int partition, EventContext event) {
@@ -154,8 +184,7 @@ public final class PartitionCleanup {
     private void dropEnded(int partition, ReplicaStatus status, EventContext event) {
         if (status != ReplicaStatus.OK && isDroppable(partition)) {
             toDrop.set(partition);
-            failed = true;
-            resumeNanos = event.nanosIn(RETRY_MILLIS);
+            pause(event);
         }
     }
 }

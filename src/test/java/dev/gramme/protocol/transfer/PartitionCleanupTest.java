@@ -29,6 +29,7 @@ import dev.gramme.protocol.core.StateComparison;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.dataplane.InMemoryIncompletePartitions;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -91,7 +92,7 @@ class PartitionCleanupTest {
     void a_drop_that_is_refused_during_a_ring_change_waits_for_its_end() {
         settleRing(2);
         WriteId writeId = tickAndDrop();
-        beginRingChange();
+        beginRingChange(OTHER);
         refuseDrop(writeId);
         pass(2 * PartitionCleanup.RETRY_MILLIS);
         assertEquals(1, disk.drops);
@@ -103,7 +104,7 @@ class PartitionCleanupTest {
     void a_drop_that_is_pending_during_a_ring_change_and_refused_afterwards_is_retried() {
         settleRing(2);
         WriteId writeId = tickAndDrop();
-        beginRingChange();
+        beginRingChange(OTHER);
         settleRing(2);
         refuseDrop(writeId);
         pass(PartitionCleanup.RETRY_MILLIS);
@@ -121,13 +122,27 @@ class PartitionCleanupTest {
         assertTrue(disk.holds);
     }
 
+    @Test
+    void writes_that_the_owners_lack_outlast_a_transfer_whose_change_is_cancelled() {
+        disk.losses = new InMemoryIncompletePartitions();
+        disk.losses.markIncomplete(PARTITION);
+        settleRing(2);
+        beginRingChange(SELF);
+        disk.losses.markComplete(PARTITION, disk.losses.lossOf(PARTITION), epoch);
+        assertFalse(disk.losses.isIncomplete(PARTITION));
+        settleRing(2);
+        pass(1);
+        assertTrue(disk.holds);
+        assertTrue(disk.losses.isIncomplete(PARTITION), "so that the handoff goes on after a restart");
+    }
+
     private void settleRing(long version) {
         cleanup.topologyChanged(Topologies.of(++epoch, ring(version, OTHER), null, null, false, new BitSet()));
     }
 
-    private void beginRingChange() {
+    private void beginRingChange(NodeId newOwner) {
         Ring settled = ring(2, OTHER);
-        Proposal proposal = new Proposal(1, OTHER, 2, ring(3, OTHER), new TreeSet<>());
+        Proposal proposal = new Proposal(1, OTHER, 2, ring(3, newOwner), new TreeSet<>());
         cleanup.topologyChanged(Topologies.of(++epoch, settled, proposal, Phase.PREPARED, true, new BitSet()));
     }
 
@@ -166,10 +181,11 @@ class PartitionCleanupTest {
     private static final class Disk implements TransferStore, Hints, PartialEffects {
         @Override
         public IncompletePartitions incompletePartitions() {
-            return new AllComplete();
+            return losses;
         }
 
         final WriteWaiters writeWaiters = new WriteWaiters();
+        IncompletePartitions losses = new AllComplete();
         boolean holds = true;
         int drops;
         int actorRenewals;
