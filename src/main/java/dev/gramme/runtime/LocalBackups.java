@@ -3,6 +3,8 @@ package dev.gramme.runtime;
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
@@ -10,6 +12,7 @@ import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
+import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.Backups;
@@ -81,6 +84,11 @@ final class LocalBackups implements Backups {
     @Override
     public Uni<BackupReply> read(BackupRequest asked) {
         return loops.ofPartition(asked.partition()).ask(request -> new DataEvent.BackUp(request, asked), null);
+    }
+
+    @Override
+    public List<Integer> mustHandOff(NodeId self, Ring settled) {
+        return MemberReport.mustHandOff(self, settled, storage.incompletePartitions(), storage.store()::holds);
     }
 
     @Override

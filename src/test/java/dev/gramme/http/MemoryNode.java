@@ -617,6 +617,11 @@ public class MemoryNode
     }
 
     @Override
+    public List<Integer> mustHandOff(NodeId self, Ring settled) {
+        return List.of();
+    }
+
+    @Override
     public SortedMap<Integer, Long> promisedFences() {
         SortedMap<Integer, Long> fences = new TreeMap<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {

@@ -54,6 +54,12 @@ public record BackupOverview(
         boolean keptKeys,
 
         List<Integer> owns,
+
+        @Schema(description = "Other partitions, of which the node may hold writes that their owners lack.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        @Nullable
+        List<Integer> handsOff,
+
         List<Bucket> buckets,
 
         @Schema(description = "With `roots=true`, the partitions in `owns` whose roots the node knows at the moment.")

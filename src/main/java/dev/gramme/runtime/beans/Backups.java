@@ -1,6 +1,8 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.api.backup.LastBackup;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
@@ -27,6 +29,9 @@ public interface Backups {
      * once they are durable and on their way to all owners.
      */
     Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> keyStates);
+
+    /** See {@link dev.gramme.protocol.backup.sources.MemberReport#mustHandOff}. */
+    List<Integer> mustHandOff(NodeId self, Ring settled);
 
     /** The promised fence of each partition that has one. */
     SortedMap<Integer, Long> promisedFences();

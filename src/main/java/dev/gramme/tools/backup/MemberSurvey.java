@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
@@ -77,7 +78,8 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
                 source.nodeId(),
                 identity(source.overview(), source.overview().clusterId()),
                 ring(rings),
-                rings.next() instanceof RingOwners next ? ring(next) : null);
+                rings.next() instanceof RingOwners next ? ring(next) : null,
+                Set.copyOf(Objects.requireNonNullElse(source.overview().handsOff(), List.of())));
     }
 
     private static String identity(BackupOverview node, @Nullable String clusterId) {
@@ -94,7 +96,8 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
                 .filter(source -> source.nodeId().equals(report.id()))
                 .map(BackupSource::overview)
                 .filter(node -> node.clusterId() == null && !node.filters())
-                .map(node -> new MemberReport(report.id(), identity(node, known), report.settled(), report.target()))
+                .map(node -> new MemberReport(
+                        report.id(), identity(node, known), report.settled(), report.target(), report.handsOff()))
                 .findFirst()
                 .orElse(report);
     }

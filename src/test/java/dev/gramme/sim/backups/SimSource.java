@@ -19,7 +19,9 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.disk.SimHints;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -36,8 +38,17 @@ final class SimSource {
         this.tampering = node.cluster().tampering();
         this.clusterId = clusterId();
         Topology topology = view().topology();
-        this.report = tampering.memberReport(
-                new MemberReport(node.id(), ClusterIdentity.text(clusterId), topology.settled(), topology.target()));
+        List<Integer> handsOff = MemberReport.mustHandOff(
+                node.id(),
+                topology.settled(),
+                node.disk().incompletePartitions(),
+                partition -> !states(partition).isEmpty());
+        this.report = tampering.memberReport(new MemberReport(
+                node.id(),
+                ClusterIdentity.text(clusterId),
+                topology.settled(),
+                topology.target(),
+                Set.copyOf(handsOff)));
         this.hadHints = disk().hintCount() > 0;
     }
 

@@ -43,7 +43,7 @@ final class BackupMutants {
     static final class IgnoresClusterIds implements Tampering {
         @Override
         public MemberReport memberReport(MemberReport report) {
-            return new MemberReport(report.id(), "", report.settled(), report.target());
+            return new MemberReport(report.id(), "", report.settled(), report.target(), report.handsOff());
         }
     }
 

@@ -12,6 +12,7 @@ import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.tools.backup.source.BackupSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +48,7 @@ final class FakeRings {
                 .toList();
         Ring ring = new Ring(1, owners.size(), members, List.of(owners));
         List<MemberReport> reports = members.keySet().stream()
-                .map(id -> new MemberReport(id, "", ring, null))
+                .map(id -> new MemberReport(id, "", ring, null, Set.of()))
                 .toList();
         return new MemberSurvey(BackupSources.ofCluster(reports.getFirst(), reports), sources, new TreeMap<>());
     }

@@ -174,6 +174,7 @@ public class BackupResource {
                 backups.restoreFences(),
                 /* keptKeys= */ true,
                 owned,
+                backups.mustHandOff(node.id(), settled),
                 buckets.catalogue().list(Catalogue.Kind.USED).stream()
                         .map(each ->
                                 BucketDescription.forBackup(each, buckets.view().ring()))

@@ -113,6 +113,13 @@ public final class BackupSources {
                 .toList();
     }
 
+    List<NodeId> handingOff(int partition) {
+        return accepted.values().stream()
+                .filter(node -> node.handsOff().contains(partition))
+                .map(MemberReport::id)
+                .toList();
+    }
+
     /** Whether these copies overlap every majority of the partition's owners. */
     boolean areEnough(int partition, Map<NodeId, CopyState> copies) {
         return count(settled, partition, copies, CopyState.INTACT)

@@ -2,7 +2,12 @@ package dev.gramme.protocol.backup.sources;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.core.IncompletePartitions;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,9 +15,23 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId equal for the nodes of one cluster
  * @param target the proposed ring; null outside a ring change
+ * @param handsOff the partitions that it {@linkplain #mustHandOff must still hand off}
  */
 public record MemberReport(
-        NodeId id, String clusterId, Ring settled, @Nullable Ring target) {
+        NodeId id, String clusterId, Ring settled, @Nullable Ring target, Set<Integer> handsOff) {
+    /**
+     * Returns the partitions that a node does not own, but of which it may hold the only copy of a write, as after it
+     * has lost its disk and served alone. A backup can't read those writes until their owners have them.
+     */
+    public static List<Integer> mustHandOff(
+            NodeId self, Ring settled, IncompletePartitions losses, IntPredicate holds) {
+        return IntStream.range(0, settled.partitions())
+                .filter(partition -> !settled.owns(self, partition) && losses.isIncomplete(partition))
+                .filter(holds)
+                .boxed()
+                .toList();
+    }
+
     public boolean hasMember(NodeId node) {
         return settled.members().containsKey(node)
                 || (target != null && target.members().containsKey(node));

@@ -70,16 +70,14 @@ public final class PartitionRead {
     }
 
     /**
-     * Returns null after the last owner. Those that only a proposed ring has are asked only if the others are too few,
-     * because a half-filled copy differs everywhere, and so costs a full read.
+     * Returns null after the last owner. Those of a proposed ring are asked too, although a half-filled copy differs
+     * everywhere: it may have writes from before the change that no other node has.
      */
     public @Nullable NodeId nextOwner() {
         List<NodeId> owners = new ArrayList<>(sources.owners(partition));
         // Spreads the load, because the first owner with each root is read.
         Collections.rotate(owners, -partition);
-        if (!isComplete()) {
-            owners.addAll(sources.proposedOwners(partition));
-        }
+        owners.addAll(sources.proposedOwners(partition));
         for (NodeId owner : owners) {
             if (!outdated.contains(owner) && asked.add(owner)) {
                 return owner;
@@ -132,6 +130,7 @@ public final class PartitionRead {
     /** Returns the members that may hold writes which this read has missed. */
     public SortedSet<NodeId> lacking() {
         SortedSet<NodeId> lacking = new TreeSet<>(failed);
+        lacking.addAll(sources.handingOff(partition));
         lacking.removeAll(copies.keySet());
         lacking.addAll(withUnreadHints);
         lacking.addAll(outdated);

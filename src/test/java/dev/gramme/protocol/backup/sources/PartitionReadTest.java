@@ -9,6 +9,7 @@ import dev.gramme.protocol.backup.CopyState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ class PartitionReadTest {
     private final Map<String, CopyState> copies = new TreeMap<>();
 
     private void answer(String members, Ring settled, @Nullable Ring target) {
-        ids(members).forEach(id -> answering.add(new MemberReport(id, "1", settled, target)));
+        ids(members).forEach(id -> answering.add(new MemberReport(id, "1", settled, target, Set.of())));
     }
 
     /** The first that has answered is the named node, and all owners have the same root. */
@@ -65,12 +66,12 @@ class PartitionReadTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"abcd,abc,true", "ab,ab,true", "bcd,bcd,true", "bc,bc,false", "ad,ad,false"})
-    void a_change_needs_half_of_both_rings(String up, String asked, boolean isComplete) {
+    @CsvSource({"abcd,true", "ab,true", "bcd,true", "bc,false", "ad,false"})
+    void a_change_needs_half_of_both_rings(String up, boolean isComplete) {
         answer(up, ring(1, "abc"), ring(2, "abd"));
         copies.put("d", CopyState.RECEIVING);
         assertThat(read().isComplete()).isEqualTo(isComplete);
-        assertThat(read().copies()).isEqualTo(ids(asked));
+        assertThat(read().copies()).isEqualTo(ids(up));
     }
 
     @Test
@@ -93,6 +94,15 @@ class PartitionReadTest {
         answer("b", ring(2, "abc"), null);
         answer("a", ring(1, "a"), null);
         assertThat(read().lacking()).containsExactlyElementsOf(ids("ac"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abd,''", "ab,d"})
+    void a_member_that_must_hand_the_partition_off_is_read_or_named(String proposed, String lacking) {
+        answer("abc", ring(1, "abc"), ring(2, proposed));
+        answering.add(new MemberReport(new NodeId("d"), "1", ring(1, "abc"), ring(2, proposed), Set.of(0)));
+        assertThat(read().isComplete()).isTrue();
+        assertThat(read().lacking()).containsExactlyElementsOf(ids(lacking));
     }
 
     @Test
