@@ -92,14 +92,17 @@ public final class PartitionCleanup {
         topology = next;
         handoffBeforeDrop.reset();
         toDrop.clear();
+        // After a restart, only the stored topology shows that this node may have served alone.
+        boolean isWipedMember =
+                next.isPhaseForgotten() && next.settled().members().containsKey(self);
         for (int p : loopPartitions.among(next.settled().partitions())) {
             boolean isOwned = next.settled().owns(self, p);
             boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
             filledByOwners.set(p, !isOwned && (filledByOwners.get(p) || isGainedEmpty));
-            boolean isGainedWithWrites = next.gains(self, p)
-                    && !previous.gains(self, p)
-                    && !filledByOwners.get(p)
+            boolean wasIncomplete = !previous.gains(self, p)
                     && transferStore.incompletePartitions().isIncomplete(p);
+            boolean isGainedWithWrites =
+                    next.gains(self, p) && !filledByOwners.get(p) && (wasIncomplete || isWipedMember);
             notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || isGainedWithWrites));
             toDrop.set(p, isDroppable(p) && transferStore.holds(p));
         }

@@ -12,6 +12,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
@@ -134,6 +135,36 @@ class PartitionCleanupTest {
         pass(1);
         assertTrue(disk.holds);
         assertTrue(disk.losses.isIncomplete(PARTITION), "so that the handoff goes on after a restart");
+    }
+
+    @Test
+    void a_member_that_was_wiped_during_a_cancelled_change_hands_off_its_copy_even_after_a_restart() {
+        disk.losses = new InMemoryIncompletePartitions();
+        restartAndCancel(ring(2, OTHER), /* isPhaseForgotten= */ true);
+        assertTrue(disk.holds);
+        assertTrue(disk.losses.isIncomplete(PARTITION));
+    }
+
+    @Test
+    void a_restarted_member_that_kept_its_disk_drops_what_it_received_for_a_cancelled_change() {
+        restartAndCancel(ring(2, OTHER), /* isPhaseForgotten= */ false);
+        assertFalse(disk.holds);
+    }
+
+    @Test
+    void a_restarted_joining_node_drops_what_it_received_for_a_cancelled_change() {
+        SortedMap<NodeId, RingMember> others = new TreeMap<>(ring(2, OTHER).members());
+        others.remove(SELF);
+        restartAndCancel(new Ring(2, 1, others, List.of(List.of(OTHER))), /* isPhaseForgotten= */ true);
+        assertFalse(disk.holds);
+    }
+
+    private void restartAndCancel(Ring settled, boolean isPhaseForgotten) {
+        Proposal proposal = new Proposal(1, OTHER, 2, ring(3, SELF), new TreeSet<>());
+        cleanup.topologyChanged(
+                new Topology(++epoch, settled, proposal, Phase.PREPARED, true, new BitSet(), isPhaseForgotten));
+        cleanup.topologyChanged(Topologies.of(++epoch, settled, null, null, false, new BitSet()));
+        pass(1);
     }
 
     private void settleRing(long version) {
