@@ -78,6 +78,7 @@ final class FakeBackupNode implements AutoCloseable {
 
     volatile String id = "n1";
     volatile List<String> ringMembers = List.of("n1");
+    volatile List<Integer> handsOff = List.of();
     volatile CopyState copy = CopyState.INTACT;
     /** Each is a page of its own. */
     final List<Message.KeyState> hints = new ArrayList<>();
@@ -252,6 +253,7 @@ final class FakeBackupNode implements AutoCloseable {
                 + hasFilters + ",\"timeMillis\":" + clock.millis() + ",\"node\":\"" + id + "\",\"partitions\":"
                 + trees.size()
                 + ",\"format\":" + format
+                + (handsOff.isEmpty() ? "" : ",\"handsOff\":" + handsOff)
                 + ",\"replicas\":1,\"ringVersion\":1,\"roots\":true,\"leaves\":true,\"pages\":" + (pagesTogether > 0)
                 + ",\"hints\":" + hints.size() + ",\"owns\":" + owned + ",\"buckets\":[" + buckets
                 + "],\"stamps\":{" + stamps + "},\"partitionRoots\":["

@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Rings in which every member owns every partition. */
+/** Rings in which every member owns every partition, unless a method says otherwise. */
 final class FakeRings {
     private FakeRings() {}
 
@@ -28,6 +28,12 @@ final class FakeRings {
 
     static Reply changing(List<String> before, List<String> after) {
         return Reply.json(Json.tree(ring(1, 1, before, ring(2, 1, after, null))).toString());
+    }
+
+    /** Returns a ring of one partition, which only some of the members own. */
+    static Reply ownedBy(List<String> owners, List<String> members) {
+        RingHead head = new RingHead(1, "0", owners.size(), 1, members);
+        return Reply.json(Json.tree(new RingOwners(head, List.of(owners), null)).toString());
     }
 
     private static RingOwners ring(long version, int partitions, List<String> members, @Nullable RingOwners next) {

@@ -153,6 +153,19 @@ class IncompleteBackupTest {
         assertThat(last().content().unanswered()).containsExactly("n2");
     }
 
+    @Test
+    void a_member_is_named_until_it_has_handed_its_writes_off() throws IOException {
+        Reply ring = FakeRings.ownedBy(List.of("n1", "n2"), List.of("n1", "n2", "n3"));
+        nodes.forEach(node -> node.override = asked -> asked.uri().equals("/v1/cluster/ring") ? ring : null);
+        node(3).handsOff = List.of(0);
+        assertThat(backUp(ExitStatus.OK).err()).contains("records that exist only on n3 may be missing");
+        assertThat(last().content().unanswered()).containsExactly("n3");
+
+        node(3).handsOff = List.of();
+        backUp(ExitStatus.OK);
+        assertThat(last().isOfAllMembers()).isTrue();
+    }
+
     private static BucketProperties bucket(String name, int ttlSeconds, long time) {
         return BucketProperties.builder(name).ttlSeconds(ttlSeconds).time(time).build();
     }

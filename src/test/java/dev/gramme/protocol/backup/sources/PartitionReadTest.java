@@ -6,6 +6,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.dataplane.InMemoryIncompletePartitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -94,6 +96,18 @@ class PartitionReadTest {
         answer("b", ring(2, "abc"), null);
         answer("a", ring(1, "a"), null);
         assertThat(read().lacking()).containsExactlyElementsOf(ids("ac"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"d,true,true,true", "a,true,true,false", "d,false,true,false", "d,true,false,false"})
+    void a_node_must_hand_off_an_incomplete_partition_that_it_holds_but_does_not_own(
+            String node, boolean isIncomplete, boolean holds, boolean mustHandOff) {
+        IncompletePartitions losses = new InMemoryIncompletePartitions();
+        if (isIncomplete) {
+            losses.markIncomplete(0);
+        }
+        assertThat(MemberReport.mustHandOff(new NodeId(node), ring(1, "abc"), losses, partition -> holds))
+                .isEqualTo(mustHandOff ? List.of(0) : List.of());
     }
 
     @ParameterizedTest
