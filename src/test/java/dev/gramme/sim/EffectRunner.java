@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Effect;
@@ -218,8 +219,31 @@ final class EffectRunner {
         cluster.ringChangeRules().sent(node.id(), to, message);
     }
 
+    /** Whether this node was removed by force, and others have purged the partition without its promise. */
+    private boolean missedPurgeWhileRemoved(int partition) {
+        PurgeFence promised = node.disk().visible().promisedFence(partition);
+        return cluster.history().losses().removed().contains(node.id())
+                && cluster.nodes().stream()
+                        .anyMatch(other ->
+                                other.disk().visible().purgedFence(partition).isNewerThan(promised));
+    }
+
     private void persist(int loop, DataEffect.Persist persist) {
-        cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
+        boolean mustDiscard = false;
+        for (Mutation mutation : persist.mutations()) {
+            if (mutation instanceof Mutation.PromiseFence promise && missedPurgeWhileRemoved(promise.partition())) {
+                mustDiscard = true;
+                cluster.history()
+                        .losses()
+                        .recordMissedPurge(
+                                node.id(),
+                                key -> cluster.partitionOf(key) == promise.partition(),
+                                process.startedNanos());
+            }
+        }
+        if (!mustDiscard) {
+            cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
+        }
         if (persist.mutations().stream().anyMatch(Mutation.QuarantinePartition.class::isInstance)) {
             cluster.history()
                     .losses()

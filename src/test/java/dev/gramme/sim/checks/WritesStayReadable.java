@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * durable on at least one node. So the checker finds at once what a read would reveal in few seeds only.
  */
 public final class WritesStayReadable extends LiveChecker {
-    private record AcknowledgedWrite(Key key, Dot dot, int w, boolean strict, long askedNanos, long answeredNanos) {}
+    private record AcknowledgedWrite(
+            Key key, Dot dot, NodeId coordinator, int w, boolean strict, long askedNanos, long answeredNanos) {}
 
     private final SimCluster cluster;
     private final SortedMap<Integer, List<AcknowledgedWrite>> byPartition = new TreeMap<>();
@@ -40,7 +41,13 @@ public final class WritesStayReadable extends LiveChecker {
         }
         int w = cluster.quorums().ofWrite(command.options());
         AcknowledgedWrite write = new AcknowledgedWrite(
-                command.key(), written.dot(), w, command.options().strict(), askedNanos, nowNanos());
+                command.key(),
+                written.dot(),
+                written.coordinator(),
+                w,
+                command.options().strict(),
+                askedNanos,
+                nowNanos());
         int partition = cluster.partitionOf(command.key());
         byPartition.computeIfAbsent(partition, p -> new ArrayList<>()).add(write);
         for (NodeProcess reader : readers()) {
@@ -188,6 +195,8 @@ public final class WritesStayReadable extends LiveChecker {
     }
 
     private boolean mustSurvive(AcknowledgedWrite write) {
-        return judges(cluster.history().losses().excuseForLosing(write.w, write.askedNanos, write.answeredNanos));
+        return judges(cluster.history()
+                .losses()
+                .excuseForLosing(write.key, write.coordinator, write.w, write.askedNanos, write.answeredNanos));
     }
 }

@@ -37,6 +37,8 @@ public final class Losses {
 
     private record LostVotes(Predicate<Key> keys, long atNanos) {}
 
+    private record MissedPurge(NodeId node, Predicate<Key> keys, long startedNanos) {}
+
     private final int replicas;
     private final long maxUnsyncedNanos;
     private final List<Loss> losses = new ArrayList<>();
@@ -44,6 +46,7 @@ public final class Losses {
     private final SortedMap<Long, Long> readErrors = new TreeMap<>();
 
     private final List<LostVotes> lostVotes = new ArrayList<>();
+    private final List<MissedPurge> missedPurges = new ArrayList<>();
 
     Losses(int replicas, long maxUnsyncedNanos) {
         this.replicas = replicas;
@@ -68,6 +71,27 @@ public final class Losses {
             return Excuse.COPIES_LOST;
         }
         return lostDisks + crashesBeforeSync(invokedNanos, answeredNanos) >= w ? Excuse.NOT_YET_SYNCED : null;
+    }
+
+    /** The same, but also excuses a write that only removed nodes acknowledged, and then had to discard. */
+    public @Nullable Excuse excuseForLosing(Key key, NodeId coordinator, int w, long invokedNanos, long answeredNanos) {
+        List<NodeId> discarding = discarding(key, invokedNanos);
+        return discarding.contains(coordinator) && discarding.size() >= w
+                ? Excuse.COPIES_LOST
+                : excuseForLosing(w, invokedNanos, answeredNanos);
+    }
+
+    private List<NodeId> discarding(Key key, long writtenNanos) {
+        return missedPurges.stream()
+                .filter(missed -> writtenNanos < missed.startedNanos && missed.keys.test(key))
+                .map(MissedPurge::node)
+                .distinct()
+                .toList();
+    }
+
+    /** Records that a removed node has missed a purge, and discards what it had of these keys when it started. */
+    public void recordMissedPurge(NodeId node, Predicate<Key> keys, long startedNanos) {
+        missedPurges.add(new MissedPurge(node, keys, startedNanos));
     }
 
     /** Returns why a quorum that overlaps with that of such a write may miss it at {@code readNanos}; else null. */
@@ -97,11 +121,12 @@ public final class Losses {
     }
 
     /** Whether the only losses since a version was minted are quarantines at its own node, which must keep it. */
-    public boolean spare(NodeId minter, long mintedNanos) {
-        return losses.stream()
-                .filter(loss ->
-                        loss.atNanos >= mintedNanos && (loss.kind != Kind.UNSYNCED_WRITES || maxUnsyncedNanos > 0))
-                .allMatch(loss -> loss.node.equals(minter) && loss.keepsOwnNanos <= mintedNanos);
+    public boolean spare(Key key, NodeId minter, long mintedNanos) {
+        return !discarding(key, mintedNanos).contains(minter)
+                && losses.stream()
+                        .filter(loss -> loss.atNanos >= mintedNanos
+                                && (loss.kind != Kind.UNSYNCED_WRITES || maxUnsyncedNanos > 0))
+                        .allMatch(loss -> loss.node.equals(minter) && loss.keepsOwnNanos <= mintedNanos);
     }
 
     private int crashesBeforeSync(long invokedNanos, long answeredNanos) {

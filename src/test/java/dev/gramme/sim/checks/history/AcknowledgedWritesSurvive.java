@@ -33,7 +33,7 @@ public final class AcknowledgedWritesSurvive implements Checker {
                         && write.acknowledged()
                         && isWronglyLost(write, finalState, history)) {
                     write.attempts().stream()
-                            .filter(a -> a.acknowledged() && isBinding(a, history))
+                            .filter(a -> a.acknowledged() && isBinding(write, a, history))
                             .findFirst()
                             .ifPresent(a -> found.add(write + " was acknowledged by " + a.asked() + " at "
                                     + History.seconds(a.answeredNanos()) + " (" + a.outcome() + ") and is lost: "
@@ -70,7 +70,7 @@ public final class AcknowledgedWritesSurvive implements Checker {
 
     /** Returns whether at least one acknowledgement of the write still counts after the losses of disks. */
     static boolean isBinding(Write write, History history) {
-        return write.attempts().stream().anyMatch(a -> a.acknowledged() && isBinding(a, history));
+        return write.attempts().stream().anyMatch(a -> a.acknowledged() && isBinding(write, a, history));
     }
 
     /** Returns whether last-write-wins prefers this version to the acknowledged write. */
@@ -80,14 +80,15 @@ public final class AcknowledgedWritesSurvive implements Checker {
                         && last.isLaterThan(history.ledger().acknowledgedVersion(written)));
     }
 
-    private static boolean isBinding(Write.Attempt attempt, History history) {
-        return excuse(attempt, history) == null;
+    private static boolean isBinding(Write write, Write.Attempt attempt, History history) {
+        return excuse(write, attempt, history) == null;
     }
 
     static @Nullable Excuse excuse(Write write, History history) {
         return isBinding(write, history)
                 ? null
                 : excuse(
+                        write,
                         write.attempts().stream()
                                 .filter(Write.Attempt::acknowledged)
                                 .findFirst()
@@ -95,11 +96,18 @@ public final class AcknowledgedWritesSurvive implements Checker {
                         history);
     }
 
-    private static @Nullable Excuse excuse(Write.Attempt attempt, History history) {
-        boolean isSpared = attempt.outcome() instanceof PutOutcome.Written written
-                && history.losses().spare(written.coordinator(), attempt.invokedNanos());
-        return isSpared
+    private static @Nullable Excuse excuse(Write write, Write.Attempt attempt, History history) {
+        if (!(attempt.outcome() instanceof PutOutcome.Written written)) {
+            return history.losses().excuseForLosing(attempt.w(), attempt.invokedNanos(), attempt.answeredNanos());
+        }
+        return history.losses().spare(write.key(), written.coordinator(), attempt.invokedNanos())
                 ? null
-                : history.losses().excuseForLosing(attempt.w(), attempt.invokedNanos(), attempt.answeredNanos());
+                : history.losses()
+                        .excuseForLosing(
+                                write.key(),
+                                written.coordinator(),
+                                attempt.w(),
+                                attempt.invokedNanos(),
+                                attempt.answeredNanos());
     }
 }
