@@ -50,8 +50,8 @@ public final class ReplicaChanges {
 
     private void runUntilStep(int wanted) {
         Timeline timeline = cluster.timeline();
-        // With small pages, each key of a transfer costs a round trip between sites, so each step gets the whole limit.
-        boolean isSlow = cluster.sites().areApart() && cluster.scenario().has(Feature.SMALL_PAGES);
+        // With small pages, a transfer costs a round trip for every few keys, so each step gets the whole limit.
+        boolean isSlow = cluster.scenario().has(Feature.SMALL_PAGES);
         long endNanos = timeline.nowNanos() + LIMIT_NANOS * (isSlow ? wanted - step : 1);
         while (step < wanted && timeline.nowNanos() < endNanos) {
             ringChanges.removeAllDestroyed();
