@@ -73,6 +73,9 @@ public final class Linearization {
                 next(point).reversed().forEach(open::push);
             }
         }
+        if (!open.isEmpty() && hasOrderWithoutUnseenValues()) {
+            return Optional.empty();
+        }
         Point stuck = furthest;
         List<StrongOperation> left = IntStream.range(0, decided.size())
                 .filter(i -> !stuck.decided.get(i))
@@ -81,6 +84,14 @@ public final class Linearization {
                 .toList();
         return Optional.of((open.isEmpty() ? "no order" : "no order within " + MAX_STEPS + " steps")
                 + " explains what follows the value " + new TreeSet<>(stuck.value) + ": " + left);
+    }
+
+    /** An undecided write need never act, and those whose values nobody has seen can use up all steps in a dead end. */
+    private boolean hasOrderWithoutUnseenValues() {
+        seen.clear();
+        return undecided.removeIf(
+                        write -> write.kind() != StrongOperation.Kind.DELETE && !shownNames.contains(write.name()))
+                && search().isEmpty();
     }
 
     private boolean isNew(Point point) {
