@@ -161,13 +161,21 @@ public final class RingChangesFollowRules extends LiveChecker {
                 for (NodeId newOwner : hint == null ? List.<NodeId>of() : newOwnersAfter(topology, drop)) {
                     VersionSet hinted =
                             hint.state().isEmpty() ? self.disk().visible().state(drop.key()) : hint.state();
-                    if (!knows(newOwner, drop.key(), hinted) && !willKnow(newOwner, drop.key(), mutations)) {
+                    if (!knows(newOwner, drop.key(), hinted)
+                            && !willKnow(newOwner, drop.key(), mutations)
+                            && !isDeliveredAndOutdated(drop, hinted, mutations)) {
                         addFinding(self.id() + " drops the hint for " + drop.owner() + " of " + drop.key()
                                 + ", but the new owner " + newOwner + " does not know it");
                     }
                 }
             }
         }
+    }
+
+    /** A rollback brings delivered hints back. After a missed purge, the record that promises its fence drops them. */
+    private boolean isDeliveredAndOutdated(Mutation.DropHint drop, VersionSet hinted, List<Mutation> mutations) {
+        return mutations.stream().anyMatch(Mutation.PromiseFence.class::isInstance)
+                && knows(drop.owner(), drop.key(), hinted);
     }
 
     private static List<NodeId> newOwnersAfter(Topology topology, Mutation.DropHint drop) {
