@@ -31,7 +31,7 @@
     <!-- The short suite skips tests tagged "slow", uses fewer seeds, and starts only one real cluster. -->
     <simulator.jvm>${short.jvm}</simulator.jvm>
     <test.excluded-tags>slow</test.excluded-tags>
-    <test.seeds>-Dsimulation.seeds=8 -Dsimulation.loss.seeds=2 -Ddocument.seeds=30 -Dmodel.seeds=50 -Dregister.seeds=500 -Dparser.seeds=400 -Dring.seeds=10 -Dupdate.seeds=30 -Dsimulation.keys.seeds=3 -Dstorage.crashes=3 -Dstorage.powerFailures=4</test.seeds>
+    <test.seeds>-Dsimulation.seeds=4 -Dsimulation.loss.seeds=2 -Ddocument.seeds=10 -Dlate.seeds=10 -Dmodel.seeds=50 -Dregister.seeds=500 -Dparser.seeds=400 -Dring.seeds=10 -Dupdate.seeds=30 -Dsimulation.keys.seeds=3 -Dstorage.crashes=3 -Dstorage.powerFailures=4</test.seeds>
     <it.test>SmokeIT</it.test>
     <simulator.skip>${skipTests}</simulator.skip>
     <skipTests>false</skipTests>

@@ -29,7 +29,7 @@ run_tests() {
 run_core_tests() {
   # shellcheck disable=SC2016 # Maven expands these properties.
   run_maven test -Dquick '-Dtest=dev/gramme/model/**/*Test,dev/gramme/protocol/**/*Test,SimulationTest' \
-    '-Dselected.jvm=${short.jvm} ${test.seeds} -Dsimulation.seeds=4' -DexcludedGroups=slow -DforkCount=2 "$@"
+    '-Dselected.jvm=${short.jvm} ${test.seeds}' -DexcludedGroups=slow -DforkCount=2 "$@"
 }
 
 run_all_tests() {

@@ -423,7 +423,7 @@ class LauncherTest {
                         "-q spotless:check -Dtest=One",
                         "verify -Dstart-cache.skip -Dspotless.check.skip -Dtest=One",
                         "test -Dquick -Dtest=dev/gramme/model/**/*Test,dev/gramme/protocol/**/*Test,SimulationTest"
-                                + " -Dselected.jvm=${short.jvm} ${test.seeds} -Dsimulation.seeds=4"
+                                + " -Dselected.jvm=${short.jvm} ${test.seeds}"
                                 + " -DexcludedGroups=slow -DforkCount=2",
                         "verify -Pall",
                         "test-compile surefire:test@simulator-test -Pall -Dquick");

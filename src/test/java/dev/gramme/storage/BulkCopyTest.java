@@ -34,6 +34,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A partition moves as a file between two real storages. */
+@Tag("slow")
 class BulkCopyTest {
     private static final int PIECE_BYTES = 100_000;
     private static final Key OWN_FLUSHED = ModelledStorage.key(1);
@@ -282,7 +283,6 @@ class BulkCopyTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    @Tag("slow")
     void a_power_failure_at_any_step_of_the_installation_leaves_all_of_the_copy_or_nothing(boolean hasOwnKeys)
             throws IOException {
         if (hasOwnKeys) {
@@ -305,7 +305,6 @@ class BulkCopyTest {
     }
 
     @Test
-    @Tag("slow")
     void a_disk_that_fills_ends_the_copy_and_leaves_the_partition_as_it_was() throws IOException {
         writeOwnKeys();
         BulkStore.Incoming copy = fetch();

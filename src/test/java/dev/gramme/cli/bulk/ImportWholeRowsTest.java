@@ -15,12 +15,14 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With {@code --key-field}, each row or object is stored as one JSON value. */
+@Tag("slow")
 class ImportWholeRowsTest {
     private final FakeNode node = new FakeNode()
             .answering(asked -> asked.uri().equals("/v1/buckets/b")

@@ -37,6 +37,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
  * owners.
  */
 @Timeout(60)
+@Tag("slow")
 class IncompleteOwnersTest {
     private static final Key KEY = Key.of("b", "k");
 

@@ -24,6 +24,7 @@ import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.LatencySignal;
 import dev.gramme.storage.Fixture;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hints for an owner that stays down expire when they are too many or too old. */
 @Timeout(60)
+@Tag("slow")
 class HintExpiryTest {
     private static final int AGE_MILLIS = 20_000;
     private static final int UNTIL_EXCHANGED_MILLIS = 60_000;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tombstones are purged when all members have promised, and the deleted values do not return. */
+@Tag("slow")
 class TombstonePurgeTest {
     private static final int AGE_MILLIS = 20_000;
     private static final Key KEY = Key.of("b", "k");
@@ -88,7 +89,6 @@ class TombstonePurgeTest {
     }
 
     @Test
-    @Tag("slow")
     void one_pass_purges_all_tombstones_of_a_partition_however_many() {
         MiniCluster alone = new MiniCluster(
                 1,
@@ -108,7 +108,6 @@ class TombstonePurgeTest {
     }
 
     @Test
-    @Tag("slow")
     void many_rounds_do_not_take_the_fence_ahead_of_the_clock() {
         int keys = tombstonesForRounds(8);
         long writtenMillis = nodes.wallMillis();
@@ -121,7 +120,6 @@ class TombstonePurgeTest {
     }
 
     @Test
-    @Tag("slow")
     void a_pass_that_falls_behind_no_longer_waits_for_its_budget() {
         Gates gates = new Gates();
         nodes.control = node -> gates;
@@ -152,7 +150,6 @@ class TombstonePurgeTest {
     }
 
     @Test
-    @Tag("slow")
     void purges_wait_for_a_budget_of_their_own() {
         Gates gates = new Gates();
         nodes.control = node -> gates;
@@ -231,7 +228,6 @@ class TombstonePurgeTest {
     }
 
     @Test
-    @Tag("slow")
     void no_tombstone_is_purged_while_a_member_is_down() {
         writeAndDelete();
         nodes.down(nodes.nonOwner(KEY));
@@ -257,7 +253,6 @@ class TombstonePurgeTest {
     }
 
     @Test
-    @Tag("slow")
     void an_owner_with_a_disk_from_before_its_promise_moves_the_partition_to_quarantine() {
         VersionSet before = writeAndDelete();
         nodes.pass(3 * AGE_MILLIS);
@@ -291,7 +286,6 @@ class TombstonePurgeTest {
     }
 
     @Test
-    @Tag("slow")
     void an_owner_ignores_answers_of_an_owner_with_a_disk_from_before_the_purge() {
         VersionSet before = writeAndDelete();
         nodes.pass(3 * AGE_MILLIS);

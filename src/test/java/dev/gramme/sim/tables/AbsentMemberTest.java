@@ -23,11 +23,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes the catalogue of three nodes, one of which does not hear of it. */
+@Tag("slow")
 class AbsentMemberTest {
     private final SimCluster cluster = SimCluster.ofThree(new Randomness(1), Tampering.NONE);
     private final RecreatedTables tables = new RecreatedTables(cluster, new NamesReachLiveTables(cluster));

@@ -34,12 +34,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A listing shows the visible keys and records of a bucket in bytewise order, whatever of them a checkpoint has stored.
  */
+@Tag("slow")
 class KeyListingTest {
     private static final long NOW = 1_000_000;
     private static final String[] BUCKETS = {"a", "ab", "b"};
