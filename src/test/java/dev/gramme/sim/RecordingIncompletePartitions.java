@@ -30,6 +30,11 @@ final class RecordingIncompletePartitions implements IncompletePartitions {
     }
 
     @Override
+    public boolean hasRejoined() {
+        return onDisk().hasRejoined();
+    }
+
+    @Override
     public long lossOf(int partition) {
         return onDisk().lossOf(partition);
     }

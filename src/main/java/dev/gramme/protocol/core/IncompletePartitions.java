@@ -54,6 +54,14 @@ public interface IncompletePartitions {
     void markAllIncomplete(long epoch);
 
     /**
+     * Whether {@link #markAllIncomplete} was ever called for this data directory, because the node had founded a ring
+     * of its own, lost its disk, or been removed. It may have accepted writes alone until then, in any partition.
+     */
+    default boolean hasRejoined() {
+        return false;
+    }
+
+    /**
      * Marks {@code partition} complete, unless it had another loss after {@code loss}. A crash may undo this. To be
      * called from the partition's data loop.
      *

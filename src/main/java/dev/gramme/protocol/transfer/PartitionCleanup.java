@@ -55,8 +55,8 @@ public final class PartitionCleanup {
      */
     private final BitSet filledByOwners = new BitSet();
     /**
-     * Partitions that had to be handed off when this node began to gain them. Their transfer makes them complete, so
-     * they are marked incomplete again if the change is cancelled.
+     * Partitions in which this node may have accepted writes alone. The transfer of a cancelled change may have made
+     * them complete, so they are marked incomplete again before they are dropped.
      */
     private final BitSet notHandedOff = new BitSet();
 
@@ -88,22 +88,18 @@ public final class PartitionCleanup {
         if (topology != null && topology.epoch() == next.epoch()) {
             return;
         }
-        Topology previous = topology == null ? next : topology;
+        boolean isStart = topology == null;
         topology = next;
         handoffBeforeDrop.reset();
         toDrop.clear();
-        // After a restart, only the stored topology shows that this node may have served alone.
-        boolean isWipedMember =
-                next.isPhaseForgotten() && next.settled().members().containsKey(self);
+        boolean hasRejoined = transferStore.incompletePartitions().hasRejoined();
         for (int p : loopPartitions.among(next.settled().partitions())) {
             boolean isOwned = next.settled().owns(self, p);
             boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
             filledByOwners.set(p, !isOwned && (filledByOwners.get(p) || isGainedEmpty));
-            boolean wasIncomplete = !previous.gains(self, p)
-                    && transferStore.incompletePartitions().isIncomplete(p);
-            boolean isGainedWithWrites =
-                    next.gains(self, p) && !filledByOwners.get(p) && (wasIncomplete || isWipedMember);
-            notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || isGainedWithWrites));
+            boolean mayHaveLoneWrites =
+                    hasRejoined && (isStart || next.gains(self, p)) && !filledByOwners.get(p) && transferStore.holds(p);
+            notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || mayHaveLoneWrites));
             toDrop.set(p, isDroppable(p) && transferStore.holds(p));
         }
     }

@@ -29,7 +29,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     private static final int FIRST_FORMAT = 1;
     /** Adds the damaged partitions. */
     private static final int FORMAT_WITH_DAMAGE = 2;
-    /** Adds the copied partitions. */
+    /** Adds the copied partitions, and {@link #hasRejoined}. */
     private static final int FORMAT = 3;
 
     private final Path file;
@@ -59,6 +59,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     private final Set<Integer> copied = ConcurrentHashMap.newKeySet();
 
     private volatile IntConsumer onComplete = partition -> {};
+    private volatile boolean hasRejoined;
     private long lastLoss;
 
     private IncompletePartitionsFile(Path file, int partitions, BitSet incomplete, BitSet damagedOnDisk) {
@@ -86,6 +87,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
             IncompletePartitionsFile found = new IncompletePartitionsFile(file, partitions, incomplete, damaged);
             if (format > FORMAT_WITH_DAMAGE) {
                 readPartitions(in, partitions).stream().forEach(found.copied::add);
+                found.hasRejoined = in.remaining() > 0 && in.u8("whether the node has rejoined") != 0;
             }
             in.end("the file " + file);
             return found;
@@ -118,6 +120,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         try {
             IncompletePartitionsFile before = read(root, partitions);
             created.damaged.addAll(before.damaged);
+            created.hasRejoined = before.hasRejoined;
             all(partitions).stream()
                     .filter(partition -> isCopy && (!before.isIncomplete(partition) || before.isOnlyCopied(partition)))
                     .forEach(created.copied::add);
@@ -128,14 +131,23 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         return created;
     }
 
-    static void write(Path file, BitSet incomplete, Set<Integer> damaged, Set<Integer> copied) throws IOException {
+    static void write(Path file, BitSet incomplete, Set<Integer> damaged, Set<Integer> copied, boolean hasRejoined)
+            throws IOException {
         ByteWriter out = new ByteWriter(8 + 2 * incomplete.cardinality());
         out.u8(FORMAT).count(incomplete.cardinality());
         incomplete.stream().forEach(out::count);
         out.count(damaged.size());
         damaged.stream().sorted().forEach(out::count);
         out.list(copied.stream().filter(incomplete::get).sorted().toList(), out::count);
+        if (hasRejoined) {
+            out.u8(1);
+        }
         AtomicFile.write(file, out.toBytes().array());
+    }
+
+    @Override
+    public boolean hasRejoined() {
+        return hasRejoined;
     }
 
     @Override
@@ -214,6 +226,9 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     @Override
     public synchronized void markAllIncomplete(long epoch) {
         firstRebuildEpoch = epoch;
+        hasRejoined = true;
+        // So that the file is written even if it lists all partitions already.
+        certainlyListed.clear();
         markAllIncomplete();
     }
 
@@ -241,7 +256,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         // If the write fails, the file may be the old one or the new one. Only what both list is certain.
         certainlyListed.and(incomplete);
         writtenDamaged = null;
-        write(file, incomplete, damaged, copied);
+        write(file, incomplete, damaged, copied, hasRejoined);
         writtenDamaged = Set.copyOf(damaged);
         certainlyListed.or(incomplete);
     }

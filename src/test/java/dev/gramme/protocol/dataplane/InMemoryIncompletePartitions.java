@@ -10,10 +10,17 @@ public final class InMemoryIncompletePartitions implements IncompletePartitions 
     /** Runs before a partition is marked incomplete, and may throw as a failing disk does. */
     public Runnable marking = () -> {};
 
+    public boolean hasRejoined;
+
     private final BitSet damaged = new BitSet();
     private final SortedMap<Integer, Long> losses = new TreeMap<>();
     private final BitSet copied = new BitSet();
     private long last;
+
+    @Override
+    public boolean hasRejoined() {
+        return hasRejoined;
+    }
 
     @Override
     public long lossOf(int partition) {

@@ -12,12 +12,10 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
-import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.AllComplete;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -40,6 +38,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A full disk refuses the record that drops a partition, while the ring may change. */
 class PartitionCleanupTest {
@@ -125,7 +125,7 @@ class PartitionCleanupTest {
 
     @Test
     void writes_that_the_owners_lack_outlast_a_transfer_whose_change_is_cancelled() {
-        disk.losses = new InMemoryIncompletePartitions();
+        disk.losses.hasRejoined = true;
         disk.losses.markIncomplete(PARTITION);
         settleRing(2);
         beginRingChange(SELF);
@@ -137,34 +137,25 @@ class PartitionCleanupTest {
         assertTrue(disk.losses.isIncomplete(PARTITION), "so that the handoff goes on after a restart");
     }
 
-    @Test
-    void a_member_that_was_wiped_during_a_cancelled_change_hands_off_its_copy_even_after_a_restart() {
-        disk.losses = new InMemoryIncompletePartitions();
-        restartAndCancel(ring(2, OTHER), /* isPhaseForgotten= */ true);
-        assertTrue(disk.holds);
-        assertTrue(disk.losses.isIncomplete(PARTITION));
-    }
-
-    @Test
-    void a_restarted_member_that_kept_its_disk_drops_what_it_received_for_a_cancelled_change() {
-        restartAndCancel(ring(2, OTHER), /* isPhaseForgotten= */ false);
-        assertFalse(disk.holds);
-    }
-
-    @Test
-    void a_restarted_joining_node_drops_what_it_received_for_a_cancelled_change() {
-        SortedMap<NodeId, RingMember> others = new TreeMap<>(ring(2, OTHER).members());
-        others.remove(SELF);
-        restartAndCancel(new Ring(2, 1, others, List.of(List.of(OTHER))), /* isPhaseForgotten= */ true);
-        assertFalse(disk.holds);
-    }
-
-    private void restartAndCancel(Ring settled, boolean isPhaseForgotten) {
-        Proposal proposal = new Proposal(1, OTHER, 2, ring(3, SELF), new TreeSet<>());
-        cleanup.topologyChanged(
-                new Topology(++epoch, settled, proposal, Phase.PREPARED, true, new BitSet(), isPhaseForgotten));
-        cleanup.topologyChanged(Topologies.of(++epoch, settled, null, null, false, new BitSet()));
+    @ParameterizedTest
+    @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+    void after_a_restart_only_a_node_that_has_rejoined_hands_off_what_a_cancelled_change_has_left(
+            boolean hasRejoined, boolean startsDuringChange) {
+        disk.losses.hasRejoined = hasRejoined;
+        if (startsDuringChange) {
+            beginRingChange(SELF);
+        }
+        settleRing(2);
         pass(1);
+        assertEquals(hasRejoined, disk.holds);
+    }
+
+    @Test
+    void a_node_that_has_rejoined_drops_at_once_what_a_finished_change_has_moved() {
+        disk.losses.hasRejoined = true;
+        cleanup.topologyChanged(Topologies.of(++epoch, ring(1, SELF), null, null, false, new BitSet()));
+        settleRing(2);
+        tickAndDrop();
     }
 
     private void settleRing(long version) {
@@ -216,7 +207,7 @@ class PartitionCleanupTest {
         }
 
         final WriteWaiters writeWaiters = new WriteWaiters();
-        IncompletePartitions losses = new AllComplete();
+        final InMemoryIncompletePartitions losses = new InMemoryIncompletePartitions();
         boolean holds = true;
         int drops;
         int actorRenewals;

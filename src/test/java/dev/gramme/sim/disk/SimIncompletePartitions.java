@@ -12,6 +12,7 @@ public final class SimIncompletePartitions implements IncompletePartitions {
     private long defaultLoss = 1;
 
     private long lastLoss = 1;
+    private boolean hasRejoined;
 
     SimIncompletePartitions() {}
 
@@ -19,11 +20,17 @@ public final class SimIncompletePartitions implements IncompletePartitions {
         byPartition = other.byPartition.clone();
         defaultLoss = other.defaultLoss;
         lastLoss = other.lastLoss;
+        hasRejoined = other.hasRejoined;
         damaged.or(other.damaged);
     }
 
     SimIncompletePartitions copy() {
         return new SimIncompletePartitions(this);
+    }
+
+    @Override
+    public boolean hasRejoined() {
+        return hasRejoined;
     }
 
     @Override
@@ -38,6 +45,7 @@ public final class SimIncompletePartitions implements IncompletePartitions {
 
     @Override
     public void markAllIncomplete(long epoch) {
+        hasRejoined |= epoch > 0;
         byPartition = new long[0];
         defaultLoss = ++lastLoss;
     }

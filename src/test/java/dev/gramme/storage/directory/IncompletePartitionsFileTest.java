@@ -134,7 +134,11 @@ class IncompletePartitionsFileTest {
     void a_checkpoint_does_not_confirm_a_rebuild_that_came_after_its_beginning() throws IOException {
         Files.createDirectories(directory());
         IncompletePartitionsFile.write(
-                directory().resolve(IncompletePartitionsFile.NAME), new BitSet(), Set.of(), Set.of());
+                directory().resolve(IncompletePartitionsFile.NAME),
+                new BitSet(),
+                Set.of(),
+                Set.of(),
+                /* hasRejoined= */ false);
         IncompletePartitionsFile losses = IncompletePartitionsFile.read(directory(), PARTITIONS);
         losses.markIncomplete(4);
         losses.markComplete(4, losses.lossOf(4), 1);
@@ -300,7 +304,11 @@ class IncompletePartitionsFileTest {
     void a_failed_write_of_the_file_is_repeated() throws IOException {
         Files.createDirectories(directory());
         IncompletePartitionsFile.write(
-                directory().resolve(IncompletePartitionsFile.NAME), new BitSet(), Set.of(), Set.of());
+                directory().resolve(IncompletePartitionsFile.NAME),
+                new BitSet(),
+                Set.of(),
+                Set.of(),
+                /* hasRejoined= */ false);
         IncompletePartitionsFile losses = IncompletePartitionsFile.read(directory(), PARTITIONS);
         losses.markIncomplete(4);
         Path blocked = directory().resolve(IncompletePartitionsFile.NAME + ".new");
@@ -401,6 +409,15 @@ class IncompletePartitionsFileTest {
 
         movedTwice.markAllIncomplete();
         assertFalse(IncompletePartitionsFile.read(moved, PARTITIONS).isOnlyCopied(1));
+    }
+
+    @Test
+    void a_directory_remembers_that_it_has_rejoined_even_if_it_is_copied() throws IOException {
+        IncompletePartitionsFile file = IncompletePartitionsFile.createWithAll(temporary, PARTITIONS);
+        assertFalse(IncompletePartitionsFile.read(temporary, PARTITIONS).hasRejoined());
+        file.markAllIncomplete(2);
+        IncompletePartitionsFile.markAllCopied(temporary, PARTITIONS);
+        assertTrue(IncompletePartitionsFile.read(temporary, PARTITIONS).hasRejoined());
     }
 
     @Test
