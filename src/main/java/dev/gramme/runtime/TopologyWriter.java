@@ -67,6 +67,7 @@ final class TopologyWriter implements AutoCloseable {
             // The node has learnt of a ring in which it is already a member, so it has lost its disk. Its partitions
             // are marked for a rebuild first, so that a crash can't leave the ring without the marks.
             if (keep.incompleteBefore() > 0) {
+                storage.incompletePartitions().rejoins(storage.store()::holds);
                 storage.incompletePartitions().markAllIncomplete(keep.incompleteBefore());
             }
             storage.saveTopology(PersistedTopologyCodec.encode(keep.topology()));

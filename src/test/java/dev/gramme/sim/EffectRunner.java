@@ -81,6 +81,9 @@ final class EffectRunner {
             case ControlEffect.PersistTopology keep -> {
                 if (keep.incompleteBefore() > 0) {
                     process.note(keep);
+                    boolean holdsData = IntStream.range(0, cluster.partitions())
+                            .anyMatch(p -> !node.disk().visible().partition(p).isEmpty());
+                    node.disk().incompletePartitions().rejoins(holdsData);
                     incompletePartitions.markAllIncomplete(keep.incompleteBefore());
                 }
                 node.topologyFile()

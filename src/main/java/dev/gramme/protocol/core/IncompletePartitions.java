@@ -54,8 +54,8 @@ public interface IncompletePartitions {
     void markAllIncomplete(long epoch);
 
     /**
-     * Whether {@link #markAllIncomplete} was ever called for this data directory, because the node had founded a ring
-     * of its own, lost its disk, or been removed. It may have accepted writes alone until then, in any partition.
+     * Whether this directory has ever held data when {@link #markAllIncomplete} was called, as after the node had
+     * founded a ring of its own or been removed. It may have accepted writes alone until then, in any partition.
      */
     default boolean hasRejoined() {
         return false;

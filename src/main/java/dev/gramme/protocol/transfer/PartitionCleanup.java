@@ -120,7 +120,9 @@ public final class PartitionCleanup {
         int dropped = 0;
         boolean isPageHandedOff = false;
         for (int p = toDrop.nextSetBit(0); p >= 0 && dropped < DROPS_PER_TICK; p = toDrop.nextSetBit(p + 1)) {
-            if (notHandedOff.get(p) && !markIncomplete(p, event)) {
+            if (notHandedOff.get(p) && !transferStore.incompletePartitions().isIncomplete(p)) {
+                // One per tick, because each takes an fsync.
+                markIncomplete(p, event);
                 break;
             }
             // A partition is dropped once its owners have its data and no hint is left. Until they have it, it is
@@ -145,14 +147,11 @@ public final class PartitionCleanup {
         }
     }
 
-    private boolean markIncomplete(int partition, EventContext event) {
+    private void markIncomplete(int partition, EventContext event) {
         try {
             transferStore.incompletePartitions().markIncomplete(partition);
-            notHandedOff.clear(partition);
-            return true;
         } catch (RuntimeException notWritten) {
             pause(event);
-            return false;
         }
     }
 
@@ -164,6 +163,7 @@ public final class PartitionCleanup {
     private void drop(int partition, EventContext event) {
         Invariants.check(isDroppable(partition), "a node drops only a partition that it neither owns nor may gain");
         toDrop.clear(partition);
+        notHandedOff.clear(partition);
         WriteId writeId = event.out().persist(List.of(new Mutation.DropPartition(partition)));
         event.out().await(writeId, (ended, status, at) -> dropEnded(partition, status, at));
         event.out().count(MetricEvent.PARTITION_DROPPED);

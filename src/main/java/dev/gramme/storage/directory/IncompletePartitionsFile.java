@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -226,10 +227,15 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     @Override
     public synchronized void markAllIncomplete(long epoch) {
         firstRebuildEpoch = epoch;
-        hasRejoined = true;
-        // So that the file is written even if it lists all partitions already.
-        certainlyListed.clear();
         markAllIncomplete();
+    }
+
+    /** Sets {@link #hasRejoined} if the node holds data. The following {@link #markAllIncomplete} writes that. */
+    public synchronized void rejoins(IntPredicate holds) {
+        if (all(losses.length()).stream().anyMatch(holds)) {
+            hasRejoined = true;
+            certainlyListed.clear();
+        }
     }
 
     private void markIncomplete(BitSet more) {

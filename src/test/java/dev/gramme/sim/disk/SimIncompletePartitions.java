@@ -45,7 +45,6 @@ public final class SimIncompletePartitions implements IncompletePartitions {
 
     @Override
     public void markAllIncomplete(long epoch) {
-        hasRejoined |= epoch > 0;
         byPartition = new long[0];
         defaultLoss = ++lastLoss;
     }
@@ -64,6 +63,10 @@ public final class SimIncompletePartitions implements IncompletePartitions {
             Arrays.fill(byPartition, before, partition, defaultLoss);
         }
         byPartition[partition] = loss;
+    }
+
+    public void rejoins(boolean holdsData) {
+        hasRejoined |= holdsData;
     }
 
     /** Marks a loss that is certain. */

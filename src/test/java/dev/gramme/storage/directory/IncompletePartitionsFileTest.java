@@ -412,9 +412,12 @@ class IncompletePartitionsFileTest {
     }
 
     @Test
-    void a_directory_remembers_that_it_has_rejoined_even_if_it_is_copied() throws IOException {
+    void a_directory_remembers_that_it_has_rejoined_with_data_even_if_it_is_copied() throws IOException {
         IncompletePartitionsFile file = IncompletePartitionsFile.createWithAll(temporary, PARTITIONS);
+        file.rejoins(partition -> false);
+        file.markAllIncomplete(1);
         assertFalse(IncompletePartitionsFile.read(temporary, PARTITIONS).hasRejoined());
+        file.rejoins(partition -> partition == 5);
         file.markAllIncomplete(2);
         IncompletePartitionsFile.markAllCopied(temporary, PARTITIONS);
         assertTrue(IncompletePartitionsFile.read(temporary, PARTITIONS).hasRejoined());
