@@ -126,7 +126,7 @@ public final class Linearization {
                 i < undecided.size() && undecided.get(i).invokedNanos() <= firstEndNanos;
                 i = point.undecided.nextClearBit(i + 1)) {
             StrongOperation operation = undecided.get(i);
-            Set<String> after = operation.after(point.value);
+            Set<String> after = operation.endedNanos() < firstEndNanos ? null : operation.after(point.value);
             if (after != null && (shownNames.contains(operation.name()) || sorts.add(operation.sort()))) {
                 next.add(new Point(point.decided, with(point.undecided, i), after));
             }

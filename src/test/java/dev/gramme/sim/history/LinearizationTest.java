@@ -79,6 +79,20 @@ class LinearizationTest {
     }
 
     @Test
+    void a_condition_that_held_shows_which_unknown_write_has_acted() {
+        put("a", StrongOperation.Result.UNKNOWN, 0, 1);
+        put("b", StrongOperation.Result.UNKNOWN, 2, 3);
+        add(
+                StrongOperation.Kind.DELETE,
+                "c",
+                StrongOperation.Condition.is(Set.of("b")),
+                StrongOperation.Result.DONE,
+                4,
+                5);
+        assertTrue(isExplained());
+    }
+
+    @Test
     void a_failed_write_must_never_appear() {
         put("a", StrongOperation.Result.FAILED, 0, 1);
         read(2, 3, "a");

@@ -37,12 +37,16 @@ public final class StrongOperation {
     }
 
     /** The condition of a write. */
-    public record Condition(String text, Predicate<Set<String>> holds) {
+    public record Condition(String text, Predicate<Set<String>> holds, Set<String> names) {
         public static final Condition NONE = new Condition("", value -> true);
         public static final Condition ABSENT = new Condition(" if absent", Set::isEmpty);
 
+        public Condition(String text, Predicate<Set<String>> holds) {
+            this(text, holds, Set.of());
+        }
+
         public static Condition is(Set<String> read) {
-            return new Condition(" if " + read, read::equals);
+            return new Condition(" if " + read, read::equals, read);
         }
 
         public static Condition hasFewerThan(int names) {
@@ -137,12 +141,13 @@ public final class StrongOperation {
         return Optional.of(known);
     }
 
-    /** Returns this write with only its first result, and a second copy that may act at any later time. */
-    public List<StrongOperation> actingTwice() {
+    /** Returns this write with only its first result, and a second copy that may act until about that time. */
+    public List<StrongOperation> actingTwice(long untilNanos) {
         StrongOperation first = new StrongOperation(name, kind, condition, invokedNanos);
         StrongOperation second = new StrongOperation(name, kind, condition, invokedNanos);
         first.sent();
         second.sent();
+        second.endedNanos = untilNanos;
         if (isDecided()) {
             first.answered(result, null, endedNanos);
         }
@@ -184,7 +189,11 @@ public final class StrongOperation {
     }
 
     Set<String> shownNames() {
-        return shown == null ? Set.of() : shown;
+        Set<String> names = new TreeSet<>(shown == null ? Set.of() : shown);
+        if (result == Result.DONE) {
+            names.addAll(condition.names);
+        }
+        return names;
     }
 
     /** Returns a text that is the same for operations that differ only in their names and times. */

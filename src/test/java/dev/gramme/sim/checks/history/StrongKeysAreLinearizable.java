@@ -1,6 +1,7 @@
 package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
@@ -16,6 +17,8 @@ import java.util.OptionalLong;
  * before them, a request that is refused or has failed does nothing, and a repeated one acts once.
  */
 public final class StrongKeysAreLinearizable implements Checker {
+    /** Repeats within this time are tried first: the search can get lost among many that may act at any time. */
+    private static final long PROMPT_NANOS = 2 * Timeline.SECOND;
 
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
@@ -32,19 +35,28 @@ public final class StrongKeysAreLinearizable implements Checker {
         List<StrongOperation> judged =
                 lostNanos.isPresent() ? before(lostNanos.getAsLong(), operations, history) : operations;
         history.tally().judged(getClass(), judged.size());
-        return Linearization.violation(judged)
-                .flatMap(found -> Linearization.violation(withRepeats(key, judged, history)));
+        return Linearization.violation(judged).flatMap(found -> violationWithRepeats(key, judged, history));
     }
 
     /** Lets each write act again whose retry window was ended by a jump of the time. */
-    private List<StrongOperation> withRepeats(Key key, List<StrongOperation> operations, History history) {
-        List<StrongOperation> all = new ArrayList<>(operations);
+    private Optional<String> violationWithRepeats(Key key, List<StrongOperation> operations, History history) {
+        List<StrongOperation> repeated = new ArrayList<>();
         for (StrongOperation write : operations) {
             if (write.mayHaveActed() && history.shortenedWindows().excuse(key, write.name()) instanceof Excuse excuse) {
                 history.tally().excused(getClass(), excuse);
-                all.removeIf(other -> other.equals(write) || other.isRefusedOver(write));
-                all.addAll(write.actingTwice());
+                repeated.add(write);
             }
+        }
+        return Linearization.violation(withRepeats(operations, repeated, /* arePrompt= */ true))
+                .flatMap(found -> Linearization.violation(withRepeats(operations, repeated, /* arePrompt= */ false)));
+    }
+
+    private static List<StrongOperation> withRepeats(
+            List<StrongOperation> operations, List<StrongOperation> repeated, boolean arePrompt) {
+        List<StrongOperation> all = new ArrayList<>(operations);
+        for (StrongOperation write : repeated) {
+            all.removeIf(other -> other.equals(write) || other.isRefusedOver(write));
+            all.addAll(write.actingTwice(arePrompt ? write.invokedNanos() + PROMPT_NANOS : Long.MAX_VALUE));
         }
         return all;
     }
