@@ -50,9 +50,11 @@ public final class ReplicaChanges {
 
     private void runUntilStep(int wanted) {
         Timeline timeline = cluster.timeline();
-        // With small pages, a transfer costs a round trip for every few keys, so each step gets the whole limit.
+        // With small pages, a transfer costs a round trip for every few keys, so each step gets the whole limit,
+        // and a multiple of it between sites.
+        int limitsPerStep = cluster.sites().areApart() ? 4 : 1;
         boolean isSlow = cluster.scenario().has(Feature.SMALL_PAGES);
-        long endNanos = timeline.nowNanos() + LIMIT_NANOS * (isSlow ? wanted - step : 1);
+        long endNanos = timeline.nowNanos() + LIMIT_NANOS * (isSlow ? limitsPerStep * (wanted - step) : 1);
         while (step < wanted && timeline.nowNanos() < endNanos) {
             ringChanges.removeAllDestroyed();
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
