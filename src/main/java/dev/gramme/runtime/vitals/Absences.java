@@ -109,12 +109,11 @@ public final class Absences {
 
     /** @param bootId of the member's last known process. The error is forgotten when another one is admitted */
     public synchronized void stopped(NodeId member, long bootId, String error) {
-        if (histories.get(member) instanceof History history) {
-            history.error = error;
-            history.refusal = "";
-            history.bootId = bootId;
-            history.upSamples = 0;
-        }
+        History history = histories.computeIfAbsent(member, first -> new History());
+        history.error = error;
+        history.refusal = "";
+        history.bootId = bootId;
+        history.upSamples = 0;
     }
 
     /**

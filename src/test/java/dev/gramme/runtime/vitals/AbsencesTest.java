@@ -72,6 +72,13 @@ class AbsencesTest {
     }
 
     @Test
+    void an_error_is_kept_even_if_it_arrives_before_the_first_sample() {
+        absences.stopped(N2, 1, "the disk failed");
+        see(10, DEAD);
+        assertThat(absences.latest()).containsEntry("n2", new Absence("the disk failed", "", false));
+    }
+
+    @Test
     void the_error_of_a_second_process_is_not_held_against_the_member() {
         see(10, UP);
         absences.stopped(N2, 1, "the directory is in use");
