@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * receive it first ({@link HandoffBeforeDrop}).
  */
 public final class PartitionCleanup {
+    private static final System.Logger LOG = System.getLogger(PartitionCleanup.class.getName());
+
     static final int DROPS_PER_TICK = 8;
     /** A drop that the disk refused is tried again after this time. */
     static final int RETRY_MILLIS = 10_000;
@@ -151,6 +153,7 @@ public final class PartitionCleanup {
         try {
             transferStore.incompletePartitions().markIncomplete(partition);
         } catch (RuntimeException notWritten) {
+            LOG.log(System.Logger.Level.WARNING, "partition " + partition + " can't be handed off now", notWritten);
             pause(event);
         }
     }

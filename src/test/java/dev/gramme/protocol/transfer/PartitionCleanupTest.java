@@ -125,6 +125,7 @@ class PartitionCleanupTest {
 
     @Test
     void writes_that_the_owners_lack_outlast_a_transfer_whose_change_is_cancelled() {
+        cleanup.topologyChanged(Topologies.of(++epoch, ring(1, SELF), null, null, false, new BitSet()));
         disk.losses.hasRejoined = true;
         disk.losses.markIncomplete(PARTITION);
         settleRing(2);
