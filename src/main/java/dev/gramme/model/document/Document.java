@@ -64,7 +64,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      *
      * <p>Two corrections follow. If two nodes have applied the same retried change, only one copy of its results stays
      * ({@link RepeatedParts}). And an {@link UninformedWrite} is applied again, unless both documents already knew
-     * everything that its client had read. {@link LateCopies} takes over the resent changes that have left the log.
+     * everything that its client had read. {@link LateCopies} and {@link LateSettlement} take over the changes that
+     * have left the log.
      */
     Document merge(Document other, ResentChanges resent) {
         if (other.context.isEmpty() || equals(other)) {
@@ -73,11 +74,16 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         if (context.isEmpty()) {
             return other;
         }
+        Document merged = RestoredParts.withTexts(corrected(other, resent), this, other);
+        return RestoredParts.withRewrittenFields(merged, this, other);
+    }
+
+    private Document corrected(Document other, ResentChanges resent) {
         RecentChanges all = changes.union(other.changes);
-        Document merged = of(context.join(other.context), mergedParts(other), mergedTallies(other), all);
-        List<RecentChanges.Group> unsettled = all.groups().stream()
-                .filter(group -> group.isUninformed() && !(hasSettled(group) && other.hasSettled(group)))
-                .toList();
+        Document own = LateSettlement.prepared(this, other, all);
+        Document theirs = LateSettlement.prepared(other, this, all);
+        Document merged = of(own.context.join(theirs.context), own.mergedParts(theirs), own.mergedTallies(theirs), all);
+        List<RecentChanges.Group> unsettled = unsettledIn(all, other);
         LateCopies late = LateCopies.of(resent, all, this, other);
         if (unsettled.isEmpty()) {
             return late.joined(merged.withoutCopies(late.others(changes.repeatedIn(all, other.changes))));
@@ -91,9 +97,33 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return late.joined(merged.withoutCopies(late.others(repeated)));
     }
 
+    /** Returns the uninformed writes that one of the documents has yet to settle, and those that build on them. */
+    private List<RecentChanges.Group> unsettledIn(RecentChanges log, Document other) {
+        List<RecentChanges.Group> unsettled = new ArrayList<>(0);
+        Map<Long, Dot> firstByActor = new HashMap<>();
+        for (RecentChanges.Group write : log.groups()) {
+            if (write.isUninformed()
+                    && !log.isForgotten(write)
+                    && (!hasSettled(write)
+                            || !other.hasSettled(write)
+                            || firstByActor.values().stream().anyMatch(write.read()::covers))) {
+                unsettled.add(write);
+                firstByActor.putIfAbsent(write.actor(), write.dot(0));
+            }
+        }
+        return unsettled;
+    }
+
     /** Whether the document knows this uninformed write, and all that its client had read. */
     private boolean hasSettled(RecentChanges.Group write) {
         return context.covers(write.dot(0)) && knows(write.read());
+    }
+
+    /** Whether nothing is left of what the client of an uninformed write had read, as before the write is settled. */
+    private boolean isRewrittenBy(RecentChanges.Group write) {
+        return parts.stream()
+                .noneMatch(part ->
+                        part.isLive() && write.read().covers(part.written().dot()));
     }
 
     /** Whether the document knows all that a client has read. */
@@ -231,13 +261,16 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         CausalContext read = isWhole ? seen : context;
         // A write-back is compared with what the client has read. That can't be reconstructed if the read is older than
         // changes whose traces are forgotten.
-        if (changed.getFirst().change().isReadModifyWrite() && !read.isEmpty() && !read.covers(changes.forgotten())) {
+        if (changed.getFirst().change().isReadModifyWrite()
+                && !read.isEmpty()
+                && !read.join(changes.readBefore(read)).covers(changes.forgotten())) {
             throw new RefusedChangeException(OUTDATED);
         }
         // If this node lacks some of what the client has read, it can't tell which fields were edited. It then rewrites
         // all of them, and a later merge corrects that (UninformedWrite).
         boolean isInformed = knows(read);
-        RecentChanges recent = changes.with(isInformed ? keys : keys.uninformedOf(read), window, wallMillis);
+        RecentChanges recent =
+                changes.with(isInformed ? keys : keys.uninformedOf(read), window, wallMillis, this::isRewrittenBy);
         CausalContext known = context.withUpTo(changed.getLast().stamp().dot()).join(recent.forgotten());
         if (!isWhole) {
             return edited(changed, asItIs(), isInformed).done(known, recent);
@@ -250,10 +283,12 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         Dot first = changed.getFirst().stamp().dot();
         CausalContext all = late.completing(isInformed && context.covers(first) ? read.withDot(first) : read);
         DocumentEditor editor = edited(changed, late.countedAsIn(read, this).readBy(all, repeated), isInformed);
-        return repeated.isEmpty() && late.changes().isEmpty()
-                ? editor.done(known, recent)
-                : late.joined(editor.done(known, changes).withoutCopies(repeated))
-                        .remembering(recent);
+        if (repeated.isEmpty() && late.changes().isEmpty()) {
+            return editor.done(known, recent);
+        }
+        Document edited = editor.done(known, changes);
+        return RestoredParts.withTexts(late.joined(edited.withoutCopies(repeated)), this, edited)
+                .remembering(recent);
     }
 
     private DocumentEditor edited(List<Stamped> changed, ReadDocument asRead, boolean isInformed) {
@@ -285,7 +320,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     /** Returns the document with only its latest {@code groups} groups of changes. */
     Document remembering(int groups) {
-        return remembering(changes.latest(groups));
+        return remembering(changes.latest(groups, this::isRewrittenBy));
     }
 
     private Document remembering(RecentChanges recent) {

@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.document.Part.Removal;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.version.Bytes;

@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.document.ReadDocument.Unchanged;
 import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
@@ -169,10 +170,12 @@ final class DocumentEditor {
     /** Shows the elements of sets in the order in which the client has written them, and others after them. */
     private void order(List<Leaf> leaves) {
         Map<Leaf, Integer> places = new HashMap<>();
-        leaves.stream().filter(Leaf::isElement).forEach(leaf -> places.put(leaf, places.size()));
+        leaves.stream().filter(Leaf::isElement).forEach(leaf -> places.put(leaf.trace(), places.size()));
         if (places.size() > 1) {
-            Comparator<Part> written =
-                    Comparator.comparing(part -> places.getOrDefault(part.leaf(), Integer.MAX_VALUE));
+            // While a write is settled, some of its elements have only their traces.
+            Map<Leaf, Leaf> traces = new HashMap<>();
+            Comparator<Part> written = Comparator.comparing(
+                    part -> places.getOrDefault(traces.computeIfAbsent(part.leaf(), Leaf::trace), Integer.MAX_VALUE));
             leaves.stream()
                     .map(Leaf::path)
                     .distinct()

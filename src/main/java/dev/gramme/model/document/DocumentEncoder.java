@@ -1,6 +1,7 @@
 package dev.gramme.model.document;
 
 import dev.gramme.model.document.DocumentView.ShownTexts;
+import dev.gramme.model.document.Part.Removal;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.version.Bytes;

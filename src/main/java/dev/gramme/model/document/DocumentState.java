@@ -217,9 +217,11 @@ public final class DocumentState {
         if (changes.forgotten().isEmpty()) {
             return 0;
         }
-        return changes.groups().isEmpty()
-                ? Long.MAX_VALUE
-                : changes.groups().getFirst().time();
+        return changes.groups().stream()
+                .filter(group -> !(group.isUninformed() && changes.isForgotten(group)))
+                .mapToLong(RecentChanges.Group::time)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
     }
 
     private static long keyHash(Action change) {

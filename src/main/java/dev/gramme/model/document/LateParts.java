@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.document.Part.Removal;
 import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.HashMap;

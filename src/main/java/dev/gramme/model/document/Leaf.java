@@ -63,6 +63,11 @@ record Leaf(String path, Kind kind, String text, int index) implements Comparabl
                 : new Leaf(path, kind, "#" + Long.toHexString(ReplacedWrite.hash(Bytes.utf8(text))), index);
     }
 
+    /** Whether this is the {@link #trace} of a long text. No JSON text begins like one. */
+    boolean isHash() {
+        return text.startsWith("#");
+    }
+
     /**
      * Returns a leaf for comparisons, in which numbers such as 1 and 1.0 are equal. A text so long that its
      * {@link #trace} is a hash is equal only to the same spelling.

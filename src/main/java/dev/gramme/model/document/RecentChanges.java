@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * coordinator batches waiting changes into one version of the key, so that the log is not written again for each. It is
  * shorter if the changes take much room ({@link DocumentLimits#MAX_HISTORY_BYTES}).
  *
- * <p>The log also marks each {@link UninformedWrite}, so that a later merge can settle it.
+ * <p>The log also marks each {@link UninformedWrite}, so that a later merge can settle it. If such a write is
+ * forgotten while it still replaces all that its client had read, its entry stays for {@link LateSettlement}, without
+ * the idempotency key. The log keeps the {@value #MAX_REWRITES} latest of these.
  *
  * @param groups in the order of their times
  * @param forgotten the changes that were dropped from the list, with all earlier ones of the same actors
@@ -34,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 record RecentChanges(List<Group> groups, CausalContext forgotten) {
 
     static final int MIN_CHANGES = 128;
+    static final int MAX_REWRITES = 16;
     static final long HOUR_MILLIS = 3_600_000;
 
     static final RecentChanges NONE = new RecentChanges(List.of(), CausalContext.EMPTY);
@@ -60,6 +64,10 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
 
         Group uninformedOf(CausalContext unknown) {
             return new Group(actor, time, counters, keyHashes, digests, unknown);
+        }
+
+        Group withoutKeys() {
+            return new Group(actor, time, counters, new long[size()], digests, read);
         }
 
         ReplacedWrite entry(int index) {
@@ -104,8 +112,14 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
     }
 
     /** Adds a group, and drops the earlier ones that the document need not remember any longer. */
-    RecentChanges with(Group group, RetryWindow window, long wallMillis) {
-        return union(new RecentChanges(List.of(group), CausalContext.EMPTY)).trimmedBefore(group, window, wallMillis);
+    RecentChanges with(Group group, RetryWindow window, long wallMillis, Predicate<Group> isRewrite) {
+        RecentChanges all = union(new RecentChanges(List.of(group), CausalContext.EMPTY));
+        return all.latest(all.groupsToKeep(group, window, wallMillis), isRewrite);
+    }
+
+    /** Whether some replica has dropped the history of the group, although the group itself is still listed. */
+    boolean isForgotten(Group group) {
+        return forgotten.covers(group.dot(0));
     }
 
     RecentChanges union(RecentChanges other) {
@@ -117,7 +131,8 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
             int order = i == groups.size()
                     ? 1
                     : j == other.groups.size() ? -1 : Group.ORDER.compare(groups.get(i), other.groups.get(j));
-            all.add(order <= 0 ? groups.get(i) : other.groups.get(j));
+            // Of two copies, one may have lost its keys.
+            all.add(order < 0 || (order == 0 && groups.get(i).keyHashes[0] != 0) ? groups.get(i) : other.groups.get(j));
             i += order <= 0 ? 1 : 0;
             j += order >= 0 ? 1 : 0;
         }
@@ -198,7 +213,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
     Map<Dot, CausalContext> unsettledIn(CausalContext seen) {
         Map<Dot, CausalContext> unsettled = new HashMap<>();
         for (Group group : groups) {
-            if (group.isUninformed() && seen.covers(group.dot(0)) && !seen.covers(group.read)) {
+            if (group.isUninformed() && !isForgotten(group) && seen.covers(group.dot(0)) && !seen.covers(group.read)) {
                 if (!seen.join(readBefore(group.read)).covers(group.read)) {
                     List<Group> known = groups.stream()
                             .filter(other -> seen.covers(other.dot(0)))
@@ -210,23 +225,31 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
         return unsettled;
     }
 
-    private RecentChanges trimmedBefore(Group added, RetryWindow window, long wallMillis) {
+    private int groupsToKeep(Group added, RetryWindow window, long wallMillis) {
         int left = groups.stream().mapToInt(Group::size).sum();
         int dropped = 0;
         while (!groups.get(dropped).equals(added) && !isKept(groups.get(dropped), left, window, wallMillis)) {
             left -= groups.get(dropped++).size();
         }
-        return latest(groups.size() - dropped);
+        return groups.size() - dropped;
     }
 
-    /** Returns only the latest {@code kept} groups. */
-    RecentChanges latest(int kept) {
-        int dropped = Math.max(0, groups.size() - kept);
-        CausalContext gone = forgotten;
-        for (Group group : groups.subList(0, dropped)) {
-            gone = gone.join(group.read.vector()).withUpTo(group.dot(group.size() - 1));
+    /** Returns only the latest {@code kept} groups, after the entries of the uninformed writes that outlive the log. */
+    RecentChanges latest(int kept, Predicate<Group> isRewrite) {
+        int dropped = groups.size() - kept;
+        if (dropped <= 0) {
+            return this;
         }
-        return dropped == 0 ? this : new RecentChanges(groups.subList(dropped, groups.size()), gone);
+        List<Group> left = new ArrayList<>();
+        CausalContext gone = forgotten;
+        for (Group group : groups.subList(0, dropped).reversed()) {
+            gone = gone.join(group.read.vector()).withUpTo(group.dot(group.size() - 1));
+            if (group.isUninformed() && left.size() < MAX_REWRITES && isRewrite.test(group)) {
+                left.addFirst(group.withoutKeys());
+            }
+        }
+        left.addAll(groups.subList(dropped, groups.size()));
+        return new RecentChanges(left, gone);
     }
 
     /** @param left the number of changes from this group on */

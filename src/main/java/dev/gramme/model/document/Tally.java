@@ -145,6 +145,11 @@ record Tally(
         return lastKnownIn(seen).counter() > resetPointIn(seen).counter();
     }
 
+    /** Whether an increment that a client with this context has seen still counts. */
+    boolean keepsSomeOf(CausalContext seen) {
+        return remembersSumIn(seen) ? lastKnownIn(seen).counter() > resetPoint().counter() : resets.isEmpty();
+    }
+
     /** The point up to which the sum was replaced or removed when the client read it. */
     private Point resetPointIn(CausalContext seen) {
         return resetPointAmong(seen::covers);
@@ -169,11 +174,15 @@ record Tally(
      * @throws RefusedChangeException if it was forgotten
      */
     Point lastSeenIn(CausalContext seen) {
-        long counter = seen.contiguousCounterOf(actor);
-        if (counter >= since && counter < forgotten) {
+        if (!remembersSumIn(seen)) {
             throw new RefusedChangeException(Document.OUTDATED);
         }
         return lastKnownIn(seen);
+    }
+
+    boolean remembersSumIn(CausalContext seen) {
+        long counter = seen.contiguousCounterOf(actor);
+        return counter < since || counter >= forgotten;
     }
 
     /** As {@link #lastSeenIn}, but returns {@link Point#NONE} if that increment was forgotten. */
@@ -200,10 +209,10 @@ record Tally(
                 : with(union(resets, List.of(new Reset(upTo, change))), repeated);
     }
 
-    Tally withoutResetsBy(Dot dot) {
-        return resets.stream().noneMatch(reset -> reset.by().equals(dot))
+    Tally withoutResets(Predicate<Reset> some) {
+        return resets.stream().noneMatch(some)
                 ? this
-                : with(resets.stream().filter(reset -> !reset.by().equals(dot)).toList(), repeated);
+                : with(resets.stream().filter(some.negate()).toList(), repeated);
     }
 
     /** Returns what the increment with this dot has added; null if it is not one of these, or forgotten. */

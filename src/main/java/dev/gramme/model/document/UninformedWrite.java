@@ -1,9 +1,15 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.document.Part.Removal;
+import dev.gramme.model.version.CausalContext;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Corrects a PUT of a whole JSON document that a node had to apply without knowing the version that the client had
@@ -24,6 +30,8 @@ import java.util.Map;
  *   <li>Apply it again, this time compared with what the client had read, if all of that is known by now.
  *   <li>Carry over what later changes have removed of the write's first result ({@link #withRemovals}).
  * </ol>
+ *
+ * <p>A write that has left the log can't be undone; see {@link LateSettlement}.
  */
 final class UninformedWrite {
     private final Document document;
@@ -48,8 +56,49 @@ final class UninformedWrite {
         return new Document.Stamped(change.change().written(false), change.stamp());
     }
 
-    /** Returns the document after the write was carried out again. */
+    /**
+     * Returns the document after the write was carried out again. If the sum that the client read is forgotten, that
+     * number's increments stay as they are, because a reset would also cancel some that the client has not read. So do
+     * its values, if the write has set one: nobody can tell whether that was an edit.
+     */
     Document settled() {
+        CausalContext seen = write.read().join(document.changes().readBefore(write.read()));
+        Set<String> skipped = document.tallies().stream()
+                .filter(tally -> !tally.remembersSumIn(write.read()) || !tally.remembersSumIn(seen))
+                .map(Tally::path)
+                .collect(Collectors.toSet());
+        if (skipped.isEmpty()) {
+            return carriedOutAgain();
+        }
+        Set<String> set = document.parts().stream()
+                .filter(part -> part.written().equals(stamp))
+                .map(part -> part.leaf().path())
+                .filter(skipped::contains)
+                .collect(Collectors.toSet());
+        Document numbers = only(set::contains, skipped::contains);
+        Document others = only(path -> !set.contains(path), path -> !skipped.contains(path));
+        Document rest = new UninformedWrite(others, write, repeated).carriedOutAgain();
+        return Document.of(
+                document.context(),
+                Stream.concat(rest.parts().stream(), numbers.parts().stream()).toList(),
+                Stream.concat(rest.tallies().stream(), numbers.tallies().stream())
+                        .toList(),
+                document.changes());
+    }
+
+    private Document only(Predicate<String> partsAt, Predicate<String> talliesAt) {
+        return new Document(
+                document.context(),
+                document.parts().stream()
+                        .filter(part -> partsAt.test(part.leaf().path()))
+                        .toList(),
+                document.tallies().stream()
+                        .filter(tally -> talliesAt.test(tally.path()))
+                        .toList(),
+                document.changes());
+    }
+
+    private Document carriedOutAgain() {
         List<Part> own = document.parts().stream()
                 .filter(part -> part.written().equals(stamp))
                 .toList();
@@ -61,7 +110,7 @@ final class UninformedWrite {
         try {
             editor.apply(new Document.Stamped(change, stamp));
         } catch (RefusedChangeException e) {
-            // The document's history no longer reaches back to the client's read, so the earlier result stays.
+            // A merge must not fail, so the earlier result stays.
             return document;
         }
         Document after = editor.done(document.context(), document.changes());
@@ -74,12 +123,6 @@ final class UninformedWrite {
      */
     private Document withoutWrite() {
         ReadDocument read = document.readBy(write.read());
-        // A removed part keeps only a hash of a long text (its trace). If it comes back, it gets the text from an equal
-        // part that is not removed.
-        Map<Leaf, Leaf> texts = new HashMap<>();
-        document.parts().stream()
-                .filter(Part::isLive)
-                .forEach(part -> texts.put(part.leaf().trace(), part.leaf()));
         List<Part> parts = new ArrayList<>(document.parts().size());
         for (Part part : document.parts()) {
             if (part.written().equals(stamp)) {
@@ -91,12 +134,11 @@ final class UninformedWrite {
                     || removal.by().equals(stamp)
                             && !removal.written().equals(part.written().dot()));
             Part original = one.withoutRemovals(removal -> removal.by().equals(stamp));
-            one = read.contains(original) ? original : one;
-            parts.add(one.isLive() ? new Part(texts.getOrDefault(one.leaf(), one.leaf()), one.written()) : one);
+            parts.add(read.contains(original) ? original : one);
         }
         List<Tally> tallies = document.tallies().stream()
                 .map(tally -> {
-                    Tally original = tally.withoutResetsBy(stamp.dot());
+                    Tally original = tally.withoutResets(reset -> reset.by().equals(stamp.dot()));
                     return original.isReadIn(read.seen()) ? original : tally;
                 })
                 .toList();
@@ -116,7 +158,7 @@ final class UninformedWrite {
      * @param read the document as the write's client had read it
      */
     private Document withRemovals(Document after, List<Part> own, ReadDocument read) {
-        Map<Part.Id, Part> before = new HashMap<>();
+        Map<Part.Id, Part> before = new LinkedHashMap<>();
         own.forEach(part -> before.put(
                 part.id(), part.withoutRemovals(removal -> removal.by().equals(stamp))));
         ByPath<Part> parts = ByPath.ofParts(List.of());

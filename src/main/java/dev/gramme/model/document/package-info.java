@@ -40,7 +40,8 @@
  * <p>A node may have to carry out such a write without knowing all that the client has read, as in a network partition.
  * It then rewrites every field, and the write is carried out again when the rest becomes known ({@link
  * UninformedWrite}). A list that it has rewritten stays rewritten, because {@link WrittenLists} would need the texts of
- * elements that the write has removed.
+ * elements that the write has removed. If the history has been forgotten by then, the fields stay rewritten, but none
+ * is lost ({@link LateSettlement}, {@link RestoredParts}).
  *
  * <h2>Expiry</h2>
  *

@@ -1,0 +1,129 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares a document for a merge when the history that would settle an {@link UninformedWrite} is forgotten. A write
+ * that has left the log replaces whatever its client had read and this document has never received. But if the other
+ * document has settled a write and withdrawn a rewritten number, that number's increments count again. {@link
+ * RestoredParts} does the same for its original value.
+ */
+final class LateSettlement {
+    private final Document own;
+    private final Document other;
+
+    /** This document's uninformed writes that either document has forgotten. */
+    private final List<RecentChanges.Group> forgotten;
+
+    /** The other uninformed writes, whose results may change when they are settled. */
+    private final Set<Dot> provisional;
+
+    /** The paths of the rewritten values that only the other document has removed. */
+    private final Set<String> withdrawn = new HashSet<>();
+
+    /** The joined contexts of the clients that wrote these values. */
+    private final CausalContext originals;
+
+    /** The paths at which the merge is sure to keep a value of this document. */
+    private final Set<String> staying = new HashSet<>();
+
+    private LateSettlement(Document own, Document other, RecentChanges log, List<RecentChanges.Group> forgotten) {
+        this.own = own;
+        this.other = other;
+        this.forgotten = forgotten;
+        Set<Dot> uninformed = log.uninformed();
+        provisional =
+                uninformed.stream().filter(dot -> !log.forgotten().covers(dot)).collect(Collectors.toSet());
+        Set<Part.Id> shownThere =
+                other.parts().stream().filter(Part::isLive).map(Part::id).collect(Collectors.toSet());
+        Set<Dot> writers = new TreeSet<>();
+        for (Part part : own.parts().stream().filter(this::mayBeLive).toList()) {
+            Dot written = part.written().dot();
+            boolean isRemovedThere = other.context().covers(written) && !shownThere.contains(part.id());
+            if (isRemovedThere && uninformed.contains(written)) {
+                withdrawn.add(part.leaf().path());
+                writers.add(written);
+            } else if (!isRemovedThere && !provisional.contains(written)) {
+                staying.add(part.leaf().path());
+            }
+        }
+        originals = log.readBefore(CausalContext.EMPTY.withDots(writers));
+    }
+
+    /**
+     * Returns {@code own} as it must be merged with {@code other}.
+     *
+     * @param log the union of their logs
+     */
+    static Document prepared(Document own, Document other, RecentChanges log) {
+        if (log.forgotten().isEmpty() || log.uninformed().isEmpty()) {
+            return own;
+        }
+        List<RecentChanges.Group> forgotten = log.groups().stream()
+                .filter(write -> write.isUninformed()
+                        && log.isForgotten(write)
+                        && own.context().covers(write.dot(0)))
+                .toList();
+        CausalContext context =
+                forgotten.stream().map(RecentChanges.Group::read).reduce(own.context(), CausalContext::join);
+        List<Tally> tallies = other.tallies().isEmpty()
+                ? own.tallies()
+                : new LateSettlement(own, other, log, forgotten).tallies(context);
+        return new Document(context, own.parts(), tallies, own.changes());
+    }
+
+    private boolean mayBeLive(Part part) {
+        return !part.isRemovedBy(part.written())
+                && part.removals().stream()
+                        .allMatch(removal -> provisional.contains(removal.by().dot()));
+    }
+
+    private List<Tally> tallies(CausalContext context) {
+        Map<Tally, Tally> tallies = new TreeMap<>(Tally.ORDER);
+        own.tallies().forEach(tally -> tallies.put(tally, tally));
+        other.tallies().forEach(theirs -> tallies.compute(theirs, (same, known) -> tally(known, theirs, context)));
+        return new ArrayList<>(tallies.values());
+    }
+
+    /** @param known this document's copy of the tally, if it has one */
+    private @Nullable Tally tally(@Nullable Tally known, Tally theirs, CausalContext context) {
+        boolean isOriginal =
+                withdrawn.contains(theirs.path()) && originals.covers(new Dot(theirs.actor(), theirs.since()));
+        Tally kept = known == null ? theirs : known.withoutResets(reset -> isOriginal && isOverruled(reset, theirs));
+        long received = known == null ? 0 : known.total().counter();
+        Tally tally = forgotten.stream()
+                .map(write -> new Tally.Reset(theirs.lastKnownIn(write.read()), write.dot(0)))
+                .filter(reset -> reset.upTo().counter() > 0)
+                .filter(reset ->
+                        isOriginal ? !isOverruled(reset, theirs) : reset.upTo().counter() > received)
+                .max(Tally.Reset.ORDER)
+                .map(reset -> kept.resetBy(reset.by(), CausalContext.EMPTY, reset.upTo()))
+                .orElse(kept);
+        // A tally that this document has dropped returns only to carry a reset of all that the other still counts.
+        boolean wasDropped = known == null && !isOriginal && context.covers(theirs.lastDot());
+        return wasDropped && (tally.isLive() || !theirs.isLive()) ? null : tally;
+    }
+
+    /**
+     * Whether the increments of a withdrawn number count again despite this reset. The other document must still count
+     * them. It must also know the change, unless that is forgotten and has left no value in their place.
+     */
+    private boolean isOverruled(Tally.Reset reset, Tally theirs) {
+        Dot last = new Dot(theirs.actor(), reset.upTo().counter());
+        return theirs.withoutResets(each -> provisional.contains(each.by())).keepsIn(other.context(), last)
+                && (other.context().covers(reset.by())
+                        || (own.changes().forgotten().covers(reset.by())
+                                && originals.covers(last)
+                                && !staying.contains(theirs.path())));
+    }
+}

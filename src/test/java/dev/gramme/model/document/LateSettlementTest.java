@@ -1,0 +1,203 @@
+package dev.gramme.model.document;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.RetryWindow;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A client reads on one side of a network partition and writes on the other, and the partition outlasts the log. */
+class LateSettlementTest {
+    private static final List<String> UNTOUCHED = List.of(
+            "'list':[1,1,2]",
+            "'long':'" + "x".repeat(200) + "'",
+            "'nested':{'k':1}",
+            "'set':['" + "y".repeat(200) + "','a']");
+
+    private final TestReplica.Time time = new TestReplica.Time();
+    private final TestReplica writer = new TestReplica(1, time);
+    private final TestReplica source = new TestReplica(2, time);
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    /** Returns the context of a client that has read n = 11. The writer knows the first increment, or nothing. */
+    private CausalContext read(boolean isPartlyKnown) {
+        source.put(json("{'e':1,'k':1}"), CausalContext.EMPTY);
+        source.patch(json("{'increment':{'/n':1}}"));
+        if (isPartlyKnown) {
+            writer.receive(source);
+        }
+        source.patch(json("{'increment':{'/n':10}}"));
+        return source.context();
+    }
+
+    private void forgetAt(TestReplica replica) {
+        time.wallMillis += 2 * RetryWindow.DAY_MILLIS;
+        replica.patch(json("{'set':{'/z':0}}"));
+    }
+
+    private void assertHealsTo(String expected) {
+        writer.receive(source);
+        assertThat(writer.read()).isEqualTo(json(expected));
+        forgetAt(writer);
+        forgetAt(source);
+        source.receive(writer);
+        assertThat(source.read()).isEqualTo(json(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,writer", "true,source", "true,both", "false,writer", "false,source", "false,both"})
+    void untouched_fields_stay_if_only_one_side_has_settled_the_put(boolean isPartlyKnown, String forgetting) {
+        writer.put(json("{'e':2,'k':1,'n':11}"), read(isPartlyKnown));
+        source.receive(writer);
+        source.patch(json("{'increment':{'/n':100}}"));
+        writer.patch(json("{'increment':{'/n':1000}}"));
+        if (!forgetting.equals("source")) {
+            forgetAt(writer);
+        }
+        if (!forgetting.equals("writer")) {
+            forgetAt(source);
+        }
+        assertHealsTo("{'e':2,'k':1,'n':1111,'z':0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_rewritten_field_that_was_removed_stays_away(boolean writerForgets) {
+        writer.put(json("{'e':2,'k':1,'n':11}"), read(false));
+        source.receive(writer);
+        source.patch(json("{'set':{'/z':0}}"));
+        writer.patch(json("{'remove':['/k','/n']}"));
+        forgetAt(writerForgets ? writer : source);
+        assertHealsTo("{'e':2,'z':0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_forgotten_put_replaces_the_increments_that_its_client_has_read(boolean isPartlyKnown) {
+        writer.put(json("{'e':2,'k':1,'n':11}"), read(isPartlyKnown));
+        source.patch(json("{'increment':{'/n':100}}"));
+        forgetAt(writer);
+        assertHealsTo("{'e':2,'k':1,'n':111,'z':0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_forgotten_delete_removes_the_increments_that_its_client_has_read(boolean isPartlyKnown) {
+        writer.delete(read(isPartlyKnown));
+        source.patch(json("{'increment':{'/n':100}}"));
+        forgetAt(writer);
+        assertHealsTo("{'n':100,'z':0}");
+    }
+
+    @Test
+    void a_delete_removes_the_other_fields_if_the_sum_that_its_client_has_read_is_forgotten() {
+        writer.delete(read(false));
+        source.patch(json("{'increment':{'/n':100}}"));
+        forgetAt(source);
+        assertHealsTo("{'n':111,'z':0}");
+    }
+
+    @Test
+    void a_settled_number_stays_right_when_the_sum_that_was_read_is_forgotten_before_the_put() {
+        CausalContext seen = read(true);
+        source.patch(json("{'increment':{'/n':100}}"));
+        time.wallMillis += RetryWindow.DAY_MILLIS * 3 / 4;
+        writer.put(json("{'e':2,'k':1,'n':11}"), seen);
+        source.receive(writer);
+        writer.patch(json("{'set':{'/z':0}}"));
+        time.wallMillis += RetryWindow.DAY_MILLIS / 2;
+        source.patch(json("{'set':{'/z':0}}"));
+        assertHealsTo("{'e':2,'k':1,'n':111,'z':0}");
+    }
+
+    @Test
+    void a_number_that_a_third_node_has_removed_stays_away() {
+        writer.put(json("{'e':2,'k':1,'n':11}"), read(true));
+        source.patch(json("{'increment':{'/n':100}}"));
+        TestReplica third = new TestReplica(3, time);
+        third.receive(source);
+        third.patch(json("{'remove':['/n']}"));
+        source.receive(writer);
+        forgetAt(source);
+        forgetAt(writer);
+        writer.receive(third);
+        forgetAt(writer);
+        assertHealsTo("{'e':2,'k':1,'z':0}");
+    }
+
+    @Test
+    void the_document_can_be_written_back_although_what_the_first_client_has_read_never_arrives() {
+        writer.put(json("{'e':2,'k':1,'n':11}"), read(true));
+        forgetAt(writer);
+        writer.put(json("{'e':3,'k':1,'n':11,'z':0}"), writer.context());
+        assertHealsTo("{'e':3,'k':1,'n':11,'z':0}");
+    }
+
+    @Test
+    void the_log_stays_short_and_no_field_is_lost_after_many_such_puts() {
+        read(true);
+        for (int i = 1; i <= 100; i++) {
+            writer.put(json("{'e':" + i + ",'k':1,'n':11}"), source.context());
+            source.receive(writer);
+            forgetAt(source);
+        }
+        forgetAt(writer);
+        assertThat(DocumentLog.of(writer.state.siblings().getFirst()).recent()).hasSizeLessThan(20);
+        assertHealsTo("{'e':100,'k':1,'n':11,'z':0}");
+    }
+
+    @Tag("slow")
+    @Test
+    void no_history_loses_a_field_that_no_client_has_edited() {
+        for (int seed = 0; seed < Integer.getInteger("document.seeds", 400); seed++) {
+            Random random = new Random(seed);
+            List<TestReplica> all =
+                    List.of(new TestReplica(1, time), new TestReplica(2, time), new TestReplica(3, time));
+            all.getFirst().put(json("{'e':0," + String.join(",", UNTOUCHED) + "}"), CausalContext.EMPTY);
+            all.getFirst().patch(json("{'increment':{'/count':7}}"));
+            all.forEach(replica -> replica.receive(all.getFirst()));
+            StringBuilder history = new StringBuilder();
+            for (int step = 1; step <= Integer.getInteger("document.steps", 40); step++) {
+                int at = random.nextInt(all.size());
+                int from = random.nextInt(all.size());
+                String action = act(random.nextInt(seed % 4 == 0 ? 9 : 10), all.get(at), all.get(from), step);
+                history.append("\n%s at %d, from %d".formatted(action, at, from));
+                assertThat(all.get(at).read().replace('"', '\''))
+                        .as("seed %d%s", seed, history)
+                        .contains(UNTOUCHED)
+                        .contains("'count':7,");
+            }
+        }
+    }
+
+    private String act(int dice, TestReplica at, TestReplica from, int step) {
+        if (dice < 3) {
+            at.receive(from);
+            return "receive";
+        }
+        if (dice < 5) {
+            at.patch(json("{'increment':{'/n':1}}"));
+            return "increment";
+        }
+        if (dice == 9) {
+            forgetAt(at);
+            return "forget";
+        }
+        try {
+            at.put(from.read().replaceFirst("\"e\":\\d+", "\"e\":" + step), from.context());
+            return "put";
+        } catch (RefusedChangeException e) {
+            assertThat(e).hasMessage(Document.OUTDATED);
+            return "refused put";
+        }
+    }
+}
