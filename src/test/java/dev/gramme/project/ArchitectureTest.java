@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Checks the dependencies between packages (see docs/internals/architecture.md), and proves on a fixture that each rule
  * can fail.
  */
+@Tag("slow")
 class ArchitectureTest {
 
     private static final JavaClasses PROGRAM = new ClassFileImporter()
