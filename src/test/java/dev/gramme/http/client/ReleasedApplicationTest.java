@@ -60,6 +60,13 @@ class ReleasedApplicationTest {
             case V0_4 -> List.of("ProgramOfVersion04");
             case V0_5 -> List.of("ProgramOfVersion04", "ProgramOfVersion05", "MappingOfVersion05", "TimesOfVersion05");
             case V0_6 -> List.of("ProgramOfVersion04", "ProgramOfVersion05", "TimesOfVersion05", "ProgramOfVersion06");
+            case V0_7 ->
+                List.of(
+                        "ProgramOfVersion04",
+                        "ProgramOfVersion05",
+                        "TimesOfVersion05",
+                        "ProgramOfVersion06",
+                        "ProgramOfVersion07");
         };
     }
 

@@ -20,7 +20,8 @@ public enum Release {
     V0_3("976330dd"),
     V0_4("70e39fcb"),
     V0_5("3c9524ec"),
-    V0_6("0.6.0");
+    V0_6("0.6.0"),
+    V0_7("0.7.0");
 
     /** The settings with which each released version wrote its fixtures. */
     public static final String CLUSTER = "released";

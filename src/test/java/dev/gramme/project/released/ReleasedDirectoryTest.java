@@ -10,6 +10,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.partition.StateStore;
 import dev.gramme.storage.scrub.ScrubStatus;
 import java.io.IOException;
@@ -118,6 +119,16 @@ class ReleasedDirectoryTest {
                     .anyMatch(line -> line.startsWith("damaged partition"));
             assertThat(storage.status().damage()).as("found anew").isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_7")
+    void copied_partitions_are_remembered(Release release) throws IOException {
+        IncompletePartitionsFile lacking =
+                IncompletePartitionsFile.read(release.unpack("damaged", directory), Release.PARTITIONS);
+
+        assertThat(IntStream.range(0, Release.PARTITIONS).filter(lacking::isOnlyCopied))
+                .hasSize(Release.PARTITIONS - 1);
     }
 
     private static Set<Key> listed(NodeStorage storage, int partition, Set<String> buckets) {

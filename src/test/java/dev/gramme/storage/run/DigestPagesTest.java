@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
+import dev.gramme.project.released.Release;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.storage.Fixture;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pages of digests save reads, take little space, and always agree with the states. */
@@ -193,6 +195,26 @@ class DigestPagesTest {
 
         assertThat(digestPages(file)).isNotEmpty();
         assertDigestsMatchStates(file);
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_7")
+    void a_released_run_has_its_digests_and_traits(Release release) throws IOException {
+        int partition = Key.of("queues", "mail").token().partition(Release.PARTITIONS);
+        Path path =
+                release.unpack("closed", directory.resolve("released")).resolve("partitions/000" + partition + ".mv");
+
+        Fixture.readFile(
+                path,
+                snapshot -> assertThat(snapshot.manifest().runs()).anySatisfy(run -> {
+                    byte[] start = Section.STATES.start();
+                    assertThat(run.traits()).isNotNull();
+                    assertThat(run.summary().sections() & RunSummary.DIGEST_PAGES)
+                            .isNotZero();
+                    assertThat(digestsOf(run.digests(start)))
+                            .isNotEmpty()
+                            .isEqualTo(digestsOf(run.cursor(start, false)));
+                }));
     }
 
     @Test
