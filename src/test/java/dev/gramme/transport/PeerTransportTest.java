@@ -250,24 +250,16 @@ class PeerTransportTest {
     }
 
     @Test
-    void a_message_that_is_too_long_for_a_frame_is_undeliverable_and_the_connection_stays() {
-        n1.reaches(n2);
-        n1.transport.send(n2.id, Node.carrying(1, new byte[Node.QUICK.maxFrameBytes() * 3 / 4]));
-        assertEquals(1, n1.undelivered.size());
-        n1.transport.send(
-                n2.id, Node.carrying(2, new byte[BatchFormat.largestMessageBytes(Node.QUICK.maxFrameBytes()) - 200]));
-        Node.soon().until(() -> n2.received.size() == 1);
-        assertEquals(0, n1.transport.counts().reconnects.intValue());
-    }
-
-    @Test
-    void the_bridge_accepts_the_longest_message_that_the_default_limits_allow() {
+    void a_message_that_is_too_long_is_undeliverable_and_the_same_connection_takes_the_longest_one() {
         try (Node big = Node.open("n3", 0, TransportBounds.DEFAULT);
                 Node taker = Node.open("n4", 0, TransportBounds.DEFAULT)) {
             big.reaches(taker);
+            big.transport.send(taker.id, Node.carrying(1, new byte[TransportBounds.DEFAULT.maxFrameBytes() * 3 / 4]));
+            assertEquals(1, big.undelivered.size());
             int longest = BatchFormat.largestMessageBytes(TransportBounds.DEFAULT.maxFrameBytes());
-            big.transport.send(taker.id, Node.carrying(1, new byte[longest - 200]));
+            big.transport.send(taker.id, Node.carrying(2, new byte[longest - 200]));
             Node.soon().until(() -> taker.received.size() == 1);
+            assertEquals(0, big.transport.counts().reconnects.intValue());
         }
     }
 
