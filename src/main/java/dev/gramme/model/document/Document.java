@@ -259,13 +259,6 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             long wallMillis) {
         boolean isWhole = changed.getFirst().change().isWhole();
         CausalContext read = isWhole ? seen : context;
-        // A write-back is compared with what the client has read. That can't be reconstructed if the read is older than
-        // changes whose traces are forgotten.
-        if (changed.getFirst().change().isReadModifyWrite()
-                && !read.isEmpty()
-                && !read.join(changes.readBefore(read)).covers(changes.forgotten())) {
-            throw new RefusedChangeException(OUTDATED);
-        }
         // If this node lacks some of what the client has read, it can't tell which fields were edited. It then rewrites
         // all of them, and a later merge corrects that (UninformedWrite).
         boolean isInformed = knows(read);

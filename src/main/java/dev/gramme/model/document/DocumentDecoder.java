@@ -58,9 +58,33 @@ final class DocumentDecoder {
         }
         List<Part> parts = readParts(json);
         List<Tally> tallies = in.list("tallies", 10, this::readTally);
-        List<RecentChanges.Group> groups = in.list("groups of changes", 16, this::readGroup);
+        RecentChanges log = readLog(forgotten);
         in.end("a document");
-        return new Document(context, parts, tallies, new RecentChanges(groups, forgotten));
+        return new Document(context, parts, tallies, log);
+    }
+
+    private RecentChanges readLog(CausalContext forgotten) {
+        int count = in.items("groups of changes", 16);
+        List<RecentChanges.Group> groups = new ArrayList<>(count);
+        long droppedTime = 0;
+        for (int i = 0; i < count; i++) {
+            RecentChanges.Group group = readGroup();
+            if (isMarker(group, forgotten)) {
+                droppedTime = Math.max(droppedTime, group.time());
+            } else {
+                groups.add(group);
+            }
+        }
+        return new RecentChanges(groups, forgotten, droppedTime);
+    }
+
+    private static boolean isMarker(RecentChanges.Group group, CausalContext forgotten) {
+        return group.size() == 1
+                && group.counters()[0] == 1
+                && group.keyHashes()[0] == 0
+                && group.digests()[0] == 0
+                && !group.isUninformed()
+                && forgotten.covers(group.dot(0));
     }
 
     /** Reads the difference to the previous time, which has its sign in the lowest bit. */

@@ -5,7 +5,10 @@ import dev.gramme.model.document.Part.Removal;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>the tallies;
  *   <li>the recent changes, with the hashes of their idempotency keys (8 bytes) and their digests (2 bytes).
  * </ul>
+ *
+ * <p>{@link RecentChanges#droppedTime} is stored as a <em>marker</em> among the recent changes: a forgotten change with
+ * the counter 1, and without a key or digest. Older versions read it as a change that matches no retry.
  */
 final class DocumentEncoder {
     static final int FORMAT = 1;
@@ -75,7 +81,9 @@ final class DocumentEncoder {
         ContextCodec.writeContext(out, document.context());
         ContextCodec.writeRanges(out, document.context());
         ContextCodec.writeContext(out, document.changes().forgotten().vector());
+        List<RecentChanges.Group> groups = groupsWithMarker(document.changes());
         collect();
+        groups.forEach(group -> collect(group.actor()));
         out.list(actors.keySet(), out::int64);
         last = null;
         out.list(stamps.keySet(), stamp -> {
@@ -84,8 +92,25 @@ final class DocumentEncoder {
         });
         writeParts(shown);
         out.list(document.tallies(), this::writeTally);
-        out.list(document.changes().groups(), this::writeGroup);
+        out.list(groups, this::writeGroup);
         return out.toBytes();
+    }
+
+    private static List<RecentChanges.Group> groupsWithMarker(RecentChanges log) {
+        if (log.droppedTime() == 0) {
+            return log.groups();
+        }
+        RecentChanges.Group marker = new RecentChanges.Group(
+                log.forgotten().actor(0),
+                log.droppedTime(),
+                new long[] {1},
+                new long[1],
+                new short[1],
+                CausalContext.EMPTY);
+        List<RecentChanges.Group> groups = new ArrayList<>(log.groups());
+        int found = Collections.binarySearch(groups, marker, RecentChanges.Group.ORDER);
+        groups.add(found < 0 ? -found - 1 : found + 1, marker);
+        return groups;
     }
 
     private void collect() {
@@ -100,7 +125,6 @@ final class DocumentEncoder {
             collect(tally.actor());
             tally.resets().forEach(reset -> collect(reset.by().actor()));
         }
-        document.changes().groups().forEach(group -> collect(group.actor()));
     }
 
     private void collect(Stamp stamp) {

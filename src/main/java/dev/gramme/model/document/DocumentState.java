@@ -213,15 +213,7 @@ public final class DocumentState {
 
     /** Returns a hybrid logical time after which {@link #find} knows every change. */
     public long forgottenTime() {
-        RecentChanges changes = document.changes();
-        if (changes.forgotten().isEmpty()) {
-            return 0;
-        }
-        return changes.groups().stream()
-                .filter(group -> !(group.isUninformed() && changes.isForgotten(group)))
-                .mapToLong(RecentChanges.Group::time)
-                .findFirst()
-                .orElse(Long.MAX_VALUE);
+        return document.changes().forgottenTime();
     }
 
     private static long keyHash(Action change) {
@@ -271,6 +263,10 @@ public final class DocumentState {
         if (before.isAbsent() && hasPlain && !change.isWhole()) {
             throw new RefusedChangeException(
                     "the value is not a JSON document, so no part of it can be changed: replace it with PUT");
+        }
+        // A write-back is compared with what the client has read.
+        if (change.isReadModifyWrite() && !seen.isEmpty() && !before.changes().canReconstruct(seen, state.context())) {
+            throw new RefusedChangeException(Document.OUTDATED);
         }
         DocumentLimits.Encoded after = DocumentLimits.withShortHistory(
                 before.with(changes, seen, group(asked, time), ResentChanges.of(state), window, wallMillis));

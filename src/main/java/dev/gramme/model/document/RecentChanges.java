@@ -33,14 +33,16 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groups in the order of their times
  * @param forgotten the changes that were dropped from the list, with all earlier ones of the same actors
+ * @param droppedTime the hybrid logical time of the latest dropped group; 0 if unknown. The list can't tell, because
+ *     a merge with a stale replica puts older groups before the gap
  */
-record RecentChanges(List<Group> groups, CausalContext forgotten) {
+record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTime) {
 
     static final int MIN_CHANGES = 128;
     static final int MAX_REWRITES = 16;
     static final long HOUR_MILLIS = 3_600_000;
 
-    static final RecentChanges NONE = new RecentChanges(List.of(), CausalContext.EMPTY);
+    static final RecentChanges NONE = new RecentChanges(List.of(), CausalContext.EMPTY, 0);
 
     /**
      * The changes that one version has carried out. The arrays have an entry for each of them.
@@ -113,13 +115,51 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
 
     /** Adds a group, and drops the earlier ones that the document need not remember any longer. */
     RecentChanges with(Group group, RetryWindow window, long wallMillis, Predicate<Group> isRewrite) {
-        RecentChanges all = union(new RecentChanges(List.of(group), CausalContext.EMPTY));
+        RecentChanges all = union(new RecentChanges(List.of(group), CausalContext.EMPTY, 0));
         return all.latest(all.groupsToKeep(group, window, wallMillis), isRewrite);
     }
 
     /** Whether some replica has dropped the history of the group, although the group itself is still listed. */
     boolean isForgotten(Group group) {
         return forgotten.covers(group.dot(0));
+    }
+
+    /** Returns a hybrid logical time after which {@link #find} knows every change. */
+    long forgottenTime() {
+        if (forgotten.isEmpty()) {
+            return 0;
+        }
+        // Versions before 0.7 drop groups without noting their time.
+        long oldestTime = groups.stream()
+                .filter(group -> !(group.isUninformed() && isForgotten(group)))
+                .mapToLong(Group::time)
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
+        return Math.max(droppedTime, oldestTime);
+    }
+
+    /**
+     * Whether the document can be reconstructed as a client has read it, which must include all forgotten changes. A
+     * forgotten uninformed write stands in for the changes that it has replaced only until they arrive, because the
+     * merge may then withdraw its fields.
+     *
+     * @param received the changes that have reached this replica
+     */
+    boolean canReconstruct(CausalContext read, CausalContext received) {
+        if (read.covers(forgotten)) {
+            return true;
+        }
+        List<Group> remembered =
+                groups.stream().filter(group -> !isForgotten(group)).toList();
+        CausalContext known = read.join(readBefore(read, remembered));
+        for (int i = 0; i < forgotten.size(); i++) {
+            long actor = forgotten.actor(i);
+            if (known.contiguousCounterOf(actor)
+                    < Math.min(forgotten.counter(i), received.contiguousCounterOf(actor))) {
+                return false;
+            }
+        }
+        return read.join(readBefore(read)).covers(forgotten);
     }
 
     RecentChanges union(RecentChanges other) {
@@ -136,7 +176,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
             i += order <= 0 ? 1 : 0;
             j += order >= 0 ? 1 : 0;
         }
-        return new RecentChanges(all, gone);
+        return new RecentChanges(all, gone, Math.max(droppedTime, other.droppedTime));
     }
 
     /** Returns the dots of each change that two nodes have carried out, because it was retried; each list in order. */
@@ -249,7 +289,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
             }
         }
         left.addAll(groups.subList(dropped, groups.size()));
-        return new RecentChanges(left, gone);
+        return new RecentChanges(left, gone, Math.max(droppedTime, groups.get(dropped - 1).time));
     }
 
     /** @param left the number of changes from this group on */

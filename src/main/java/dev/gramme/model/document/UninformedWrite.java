@@ -104,8 +104,7 @@ final class UninformedWrite {
                 .toList();
         Document before = withoutWrite();
         ReadDocument read = before.readBy(write.read());
-        List<Leaf> leaves = own.stream().map(Part::leaf).toList();
-        Change change = Change.put(leaves).written(document.knows(write.read()));
+        Change change = Change.put(leavesToCompare(own, read)).written(document.knows(write.read()));
         DocumentEditor editor = new DocumentEditor(before, read);
         try {
             editor.apply(new Document.Stamped(change, stamp));
@@ -115,6 +114,29 @@ final class UninformedWrite {
         }
         Document after = editor.done(document.context(), document.changes());
         return withRemovals(after, own, read);
+    }
+
+    /**
+     * Leaves out the parts that an earlier settlement has found unchanged, if their originals are forgotten by now.
+     * They would look edited, and undo the changes that have removed these originals.
+     */
+    private List<Leaf> leavesToCompare(List<Part> own, ReadDocument read) {
+        if (read.seen().covers(document.changes().forgotten())) {
+            return own.stream().map(Part::leaf).toList();
+        }
+        Set<Leaf> traces = read.parts().map(part -> part.leaf().trace()).collect(Collectors.toSet());
+        Set<String> paths = Stream.concat(
+                        traces.stream().map(Leaf::path),
+                        read.tallies().stream()
+                                .filter(tally -> tally.isReadIn(read.seen()))
+                                .map(Tally::path))
+                .collect(Collectors.toSet());
+        Predicate<Leaf> hasOriginal =
+                leaf -> leaf.isValue() ? paths.contains(leaf.path()) : traces.contains(leaf.trace());
+        return own.stream()
+                .filter(part -> !part.isRemovedBy(stamp) || hasOriginal.test(part.leaf()))
+                .map(Part::leaf)
+                .toList();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.gramme.model.document;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.RetryWindow;
@@ -140,6 +141,38 @@ class LateSettlementTest {
         forgetAt(writer);
         writer.put(json("{'e':3,'k':1,'n':11,'z':0}"), writer.context());
         assertHealsTo("{'e':3,'k':1,'n':11,'z':0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_client_that_has_read_a_forgotten_put_before_it_was_settled_must_read_again(boolean isPartlyKnown) {
+        writer.put(json("{'e':2,'k':1,'n':11}"), read(isPartlyKnown));
+        source.receive(writer);
+        source.patch(json("{'set':{'/k':5}}"));
+        forgetAt(writer);
+        CausalContext unsettled = writer.context();
+        writer.receive(source);
+
+        assertThatThrownBy(() -> writer.put(json("{'e':3,'k':1,'n':11,'z':0}"), unsettled))
+                .hasMessage(Document.OUTDATED);
+
+        writer.put(writer.read().replace(json("'e':2"), json("'e':3")), writer.context());
+        assertHealsTo("{'e':3,'k':5,'n':11,'z':0}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'set':{'/k':5}}", "{'remove':['/k']}", "{'discard':{'/s':['a']}}"})
+    void a_settled_field_stays_right_when_the_value_that_was_read_is_forgotten_before_the_put(String concurrent) {
+        source.put(json("{'e':1,'k':1,'s':['a','b']}"), CausalContext.EMPTY);
+        CausalContext seen = source.context();
+        source.patch(json(concurrent));
+        time.wallMillis += RetryWindow.DAY_MILLIS * 3 / 4;
+        writer.put(json("{'e':2,'k':1,'s':['a','b']}"), seen);
+        source.receive(writer);
+        writer.patch(json("{'set':{'/z':0}}"));
+        time.wallMillis += RetryWindow.DAY_MILLIS / 2;
+        source.patch(json("{'set':{'/z':0}}"));
+        assertHealsTo(source.read());
     }
 
     @Test

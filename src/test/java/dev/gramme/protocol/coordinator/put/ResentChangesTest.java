@@ -12,6 +12,7 @@ import dev.gramme.model.item.ItemStep;
 import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.item.ItemWrite.Returned;
 import dev.gramme.model.item.ItemWrites;
+import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -181,6 +182,29 @@ class ResentChangesTest {
         addThreeWithout(entry);
         four.put(first, deposit);
         assertThat(readWith(first)).containsExactly("{\"n\":103}");
+    }
+
+    @Test
+    void a_late_hedge_is_refused_although_a_stale_sibling_has_older_changes_in_its_log() {
+        silence(first);
+        four.send(first, increment("stale", 10));
+        four.publish(first, Liveness.DOWN);
+        four.pass(20);
+        long sentMillis = four.wallMillis();
+        four.put(third, deposit);
+        addThreeWithout(first);
+        four.lost = flight -> false;
+        for (NodeId owner : List.of(second, third)) {
+            four.deliver(first, owner, new Message.ReplicaPut(1, KEY, four.held(first, KEY), null, PurgeFence.NONE));
+        }
+
+        AttemptTimes hedge = new AttemptTimes(sentMillis, sentMillis + 10, sentMillis + 60_000);
+        PutOutcome outcome =
+                four.put(third, deposit.withOptions(deposit.options().withAttempt(hedge)));
+
+        assertThat(MiniCluster.texts(((GetOutcome.Read) four.get(third, KEY)).visible()))
+                .containsExactly("{\"n\":113}");
+        assertThat(outcome).extracting("failure").isEqualTo(Failure.LATE_ATTEMPT);
     }
 
     @Test
