@@ -81,25 +81,25 @@ final class CoreScenarios {
             of("crashes at durability interval", Fault.CRASH, Fault.CRASH_ALL, Fault.DROP)
                     .withInterval(100),
             of("values expire", Fault.CRASH, Fault.SPLIT, Fault.DELAY).with(Workload.SHORT_LIVED_VALUES),
-            of("values expire beside skewed clocks", Fault.CLOCK_SKEW, Fault.CLOCK_JUMP, Fault.ISOLATE_ONE)
+            of("values expire despite skewed clocks", Fault.CLOCK_SKEW, Fault.CLOCK_JUMP, Fault.ISOLATE_ONE)
                     .with(Workload.SHORT_LIVED_VALUES),
             of("tombstone purges", Fault.CRASH, Fault.DUPLICATE, Fault.DELAY, Fault.LATE_COPIES)
                     .with(Workload.MANY_DELETES)
                     .withFaultSeconds(22),
-            of("tombstone purges beside isolated nodes", Fault.ISOLATE_ONE, Fault.FLAPPING, Fault.REORDER)
+            of("tombstone purges despite isolated nodes", Fault.ISOLATE_ONE, Fault.FLAPPING, Fault.REORDER)
                     .with(Workload.MANY_DELETES)
                     .withFaultSeconds(22),
             of("a backup restored after tombstone purges", Fault.RESTORE_BACKUP, Fault.CRASH)
                     .with(Workload.MANY_DELETES)
                     .withFaultSeconds(22),
-            of("tombstone purges beside rolled-back disks", Fault.ROLL_BACK_DISK, Fault.CRASH, Fault.DUPLICATE)
+            of("tombstone purges despite rolled-back disks", Fault.ROLL_BACK_DISK, Fault.CRASH, Fault.DUPLICATE)
                     .with(Workload.MANY_DELETES)
                     .withFaultSeconds(22),
             of("tombstone purges on full disks", Fault.DISK_FULL, Fault.ROLL_BACK_DISK, Fault.CRASH)
                     .with(Workload.MANY_DELETES)
                     .withFaultSeconds(22),
             of(
-                            "tombstone purges beside restored disk images",
+                            "tombstone purges despite restored disk images",
                             Fault.RESTORE_DISK_IMAGE,
                             Fault.ISOLATE_ONE,
                             Fault.DUPLICATE)
@@ -127,7 +127,7 @@ final class CoreScenarios {
                     Fault.DELAY,
                     Fault.REORDER),
             changing(
-                            "nodes join and leave beside isolated nodes",
+                            "nodes join and leave despite isolated nodes",
                             Fault.JOIN,
                             Fault.LEAVE,
                             Fault.ISOLATE_ONE,
@@ -136,7 +136,8 @@ final class CoreScenarios {
             changing("nodes join and leave while disks stall", Fault.JOIN, Fault.LEAVE, Fault.STALL_AND_CRASH)
                     .with(Workload.BLIND_WRITES),
             changing("nodes join and leave on full disks", Fault.JOIN, Fault.LEAVE, Fault.DISK_FULL, Fault.SLOW_DISK),
-            changing("nodes join and leave beside paused processes", Fault.JOIN, Fault.LEAVE, Fault.PAUSE, Fault.DELAY),
+            changing(
+                    "nodes join and leave despite paused processes", Fault.JOIN, Fault.LEAVE, Fault.PAUSE, Fault.DELAY),
             changing("all nodes crash while the ring changes", Fault.WEIGHT, Fault.JOIN, Fault.CRASH_ALL),
             changing("a dead node is replaced", Fault.REPLACE, Fault.CLEAN_RESTART),
             changing("a dead node is removed", Fault.REMOVE, Fault.WEIGHT),

@@ -11,7 +11,7 @@ final class FeatureScenarios {
     static final List<Scenario> ALL = List.of(
             of("background deletes while nodes crash", Fault.CRASH, Fault.CRASH_ALL, Fault.ISOLATE_ONE)
                     .with(Workload.BULK_DELETED),
-            of("background deletes beside wrong clocks", Fault.CLOCK_SKEW, Fault.CLOCK_JUMP, Fault.REORDER)
+            of("background deletes despite wrong clocks", Fault.CLOCK_SKEW, Fault.CLOCK_JUMP, Fault.REORDER)
                     .with(Workload.BULK_DELETED),
             changing("background deletes while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.SPLIT)
                     .with(Workload.BULK_DELETED),
@@ -26,9 +26,9 @@ final class FeatureScenarios {
                     .withFaultSeconds(25),
             of("the wiped founder founds its cluster again", Fault.SECOND_FOUNDING, Fault.DUPLICATE)
                     .withNodes(1, 1),
-            of("requests without contexts beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
+            of("requests without contexts despite crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
                     .with(Workload.WITHOUT_CONTEXTS),
-            of("requests without contexts beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
+            of("requests without contexts despite isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
                     .with(Workload.WITHOUT_CONTEXTS),
             changing("requests without contexts while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
                     .with(Workload.WITHOUT_CONTEXTS),
@@ -39,14 +39,14 @@ final class FeatureScenarios {
                     .with(Workload.UNREAD_WRITES)
                     .withFaultSeconds(22),
             of("documents", Fault.DUPLICATE, Fault.REORDER).with(Workload.DOCUMENTS),
-            of("documents beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
+            of("documents despite crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
                     .with(Workload.DOCUMENTS),
-            of("documents beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
+            of("documents despite isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
                     .with(Workload.DOCUMENTS),
             of("documents and siblings with short memories", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.CRASH)
                     .with(Feature.DOCUMENTS)
                     .with(Feature.SHORT_MEMORIES),
-            of("documents beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
+            of("documents despite wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
                     .with(Workload.DOCUMENTS)
                     .withFaultSeconds(20),
             of("documents in a restored backup", Fault.RESTORE_BACKUP, Fault.CRASH, Fault.SPLIT)
@@ -62,7 +62,7 @@ final class FeatureScenarios {
             of("lists in a restored backup", Fault.RESTORE_BACKUP, Fault.CRASH, Fault.SPLIT)
                     .with(Workload.LISTS),
             of(
-                            "strong keys beside crashes",
+                            "strong keys despite crashes",
                             Fault.CRASH,
                             Fault.STALL_AND_CRASH,
                             Fault.DUPLICATE,
@@ -73,7 +73,7 @@ final class FeatureScenarios {
                     .withInterval(100)
                     .with(Workload.STRONG),
             of(
-                            "strong keys beside isolated nodes",
+                            "strong keys despite isolated nodes",
                             Fault.SPLIT,
                             Fault.ISOLATE_ONE,
                             Fault.ONE_WAY,
@@ -81,7 +81,7 @@ final class FeatureScenarios {
                             Fault.DELAY)
                     .with(Workload.STRONG),
             of(
-                            "strong keys beside wiped disks",
+                            "strong keys despite wiped disks",
                             Fault.WIPE_REPEATEDLY,
                             Fault.ISOLATE_ONE,
                             Fault.DROP,
@@ -89,7 +89,7 @@ final class FeatureScenarios {
                     .with(Workload.STRONG)
                     .withFaultSeconds(20),
             of(
-                            "strong keys beside wrong clocks",
+                            "strong keys despite wrong clocks",
                             Fault.CLOCK_SKEW,
                             Fault.CLOCK_JUMP,
                             Fault.PAUSE,
@@ -153,13 +153,14 @@ final class FeatureScenarios {
                     .with(Feature.QUERIES, Feature.SMALL_PAGES),
             changing("queries while nodes join and leave", Fault.JOIN, Fault.LEAVE)
                     .with(Feature.QUERIES),
-            of("listings beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.LISTED),
-            of("listings beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE, Fault.REORDER)
+            of("listings despite isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE)
+                    .with(Workload.LISTED),
+            of("listings despite wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE, Fault.REORDER)
                     .with(Workload.LISTED)
                     .withFaultSeconds(20),
             changing("listings while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
                     .with(Workload.LISTED),
-            of("records beside crashes", Fault.CRASH, Fault.STALL_AND_CRASH, Fault.DROP, Fault.REORDER)
+            of("records despite crashes", Fault.CRASH, Fault.STALL_AND_CRASH, Fault.DROP, Fault.REORDER)
                     .with(Workload.RECORDS),
             of("tables are created again", Fault.ISOLATE_ONE, Fault.PAUSE, Fault.STALLED_CONNECTIONS)
                     .with(Workload.TABLES)
@@ -224,12 +225,12 @@ final class FeatureScenarios {
             of("indexes", Fault.DUPLICATE, Fault.REORDER).with(Workload.INDEXED),
             of("indexes while all nodes crash", Fault.CRASH_ALL, Fault.CRASH, Fault.DELAY)
                     .with(Workload.INDEXED),
-            of("indexes beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP, Fault.CLOCK_SKEW)
+            of("indexes despite isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP, Fault.CLOCK_SKEW)
                     .with(Workload.INDEXED),
-            of("indexes beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DROP, Fault.RESTORE_BACKUP)
+            of("indexes despite wiped disks", Fault.WIPE_REPEATEDLY, Fault.DROP, Fault.RESTORE_BACKUP)
                     .with(Workload.INDEXED)
                     .withFaultSeconds(20),
-            of("indexes beside a lost disk", Fault.WIPE_ONCE, Fault.FLAPPING, Fault.SPLIT)
+            of("indexes despite a lost disk", Fault.WIPE_ONCE, Fault.FLAPPING, Fault.SPLIT)
                     .with(Workload.INDEXED),
             changing("indexes while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
                     .with(Workload.INDEXED),
@@ -237,8 +238,8 @@ final class FeatureScenarios {
                     .with(Workload.INDEXED_ARRAYS),
             of("indexes over arrays with wiped disks", Fault.WIPE_ONCE, Fault.FLAPPING, Fault.RESTORE_BACKUP)
                     .with(Workload.INDEXED_ARRAYS),
-            of("records beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.RECORDS),
-            of("records beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
+            of("records despite isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.RECORDS),
+            of("records despite wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
                     .with(Workload.RECORDS)
                     .withFaultSeconds(20),
             changing("records while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)

@@ -19,13 +19,13 @@ final class MemberScenarios {
                     .withReplicas(1),
             Scenario.changing("one replica while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.WEIGHT)
                     .withReplicas(1),
-            Scenario.of("two replicas beside isolated nodes", Fault.CRASH, Fault.ISOLATE_ONE, Fault.DUPLICATE)
+            Scenario.of("two replicas despite isolated nodes", Fault.CRASH, Fault.ISOLATE_ONE, Fault.DUPLICATE)
                     .withReplicas(2),
             Scenario.changing("two replicas while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
                     .withReplicas(2),
             Scenario.changing("a dead node of two replicas is replaced", Fault.REPLACE, Fault.WEIGHT)
                     .withReplicas(2),
-            Scenario.of("four replicas beside network splits", Fault.CRASH, Fault.SPLIT, Fault.DELAY)
+            Scenario.of("four replicas despite network splits", Fault.CRASH, Fault.SPLIT, Fault.DELAY)
                     .withReplicas(4),
             Scenario.changing(
                             "four replicas while nodes join and leave",

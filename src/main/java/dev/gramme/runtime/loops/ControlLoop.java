@@ -33,10 +33,8 @@ import java.util.function.LongFunction;
 import org.jboss.logging.Logger;
 
 /**
- * Runs the {@link ControlPlane} on a {@link SerialLoop}, a queue that runs one task at a time. The control plane is the
- * state machine, without threads or I/O, for membership, the ring, bucket properties and access keys. This class feeds
- * it gossip, timer ticks and operators' commands as events, and carries out the effects that it returns, such as
- * sending a message. It is also the {@link RingAdmin} bean.
+ * Runs the {@link ControlPlane} on a {@link SerialLoop}. It feeds the plane gossip, timer ticks and operators' commands
+ * as events, and carries out the effects that it returns. It is also the {@link RingAdmin} bean.
  *
  * <p>Other threads never touch the plane, but read a snapshot of the cluster. The loop makes a new one after each
  * operator's command, several times a second while members change, and less often otherwise.

@@ -291,7 +291,7 @@ public final class CommitLog implements AutoCloseable {
         if (writer.isFull()) {
             return PROBE_MILLIS;
         }
-        if (!sync && writer.hasUnforced()) {
+        if (!sync && writer.hasUnsynced()) {
             long left = millisUntilForce();
             return left <= 0 ? -1 : left;
         }
@@ -320,11 +320,11 @@ public final class CommitLog implements AutoCloseable {
     }
 
     private long millisUntilForce() {
-        return intervalMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - writer.firstUnforcedNanos());
+        return intervalMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - writer.firstUnsyncedNanos());
     }
 
     private void forceIfDue() {
-        if (!sync && writer.hasUnforced() && millisUntilForce() <= 0) {
+        if (!sync && writer.hasUnsynced() && millisUntilForce() <= 0) {
             writer.force();
         }
     }

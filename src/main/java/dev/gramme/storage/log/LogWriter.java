@@ -36,7 +36,7 @@ public final class LogWriter {
     private final List<LogRecovery.Segment> segments;
 
     /** When the oldest frame that still needs an fsync was written. */
-    private long firstUnforcedNanos;
+    private long firstUnsyncedNanos;
 
     private volatile long forces;
     private volatile String broken = "";
@@ -120,12 +120,12 @@ public final class LogWriter {
                 + segments.stream().mapToLong(LogRecovery.Segment::bytes).sum();
     }
 
-    boolean hasUnforced() {
-        return open.hasUnforced();
+    boolean hasUnsynced() {
+        return open.hasUnsynced();
     }
 
-    long firstUnforcedNanos() {
-        return firstUnforcedNanos;
+    long firstUnsyncedNanos() {
+        return firstUnsyncedNanos;
     }
 
     /**
@@ -161,8 +161,8 @@ public final class LogWriter {
         if (!broken.isEmpty()) {
             return PersistCallback.Outcome.BROKEN;
         }
-        if (!hasUnforced()) {
-            firstUnforcedNanos = System.nanoTime();
+        if (!hasUnsynced()) {
+            firstUnsyncedNanos = System.nanoTime();
         }
         open.countFrame();
         return !force || force() ? PersistCallback.Outcome.DURABLE : PersistCallback.Outcome.BROKEN;
@@ -237,7 +237,7 @@ public final class LogWriter {
         if (!open.hasFile() || open.position() == 0) {
             return;
         }
-        if (hasUnforced() && !force()) {
+        if (hasUnsynced() && !force()) {
             return;
         }
         try {

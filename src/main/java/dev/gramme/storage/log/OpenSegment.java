@@ -113,7 +113,7 @@ final class OpenSegment {
         return file != null;
     }
 
-    boolean hasUnforced() {
+    boolean hasUnsynced() {
         return forcedFrame < frame - 1;
     }
 

@@ -52,10 +52,10 @@ final class Snapshots {
         after(500, () -> takeSnapshot(isClean));
         after(
                 1_000 + WITNESSED_MILLIS,
-                () -> restoreBesideStaleOwner(() -> whenRebuilt(() -> restoreBesideStaleOwner(() -> {}))));
+                () -> restoreWithStaleOwner(() -> whenRebuilt(() -> restoreWithStaleOwner(() -> {}))));
     }
 
-    private void restoreBesideStaleOwner(Runnable next) {
+    private void restoreWithStaleOwner(Runnable next) {
         SimNode stale = others.getFirst();
         SimNode current = others.getLast();
         stale.crash();

@@ -66,15 +66,15 @@ enum Mutant {
     ACKNOWLEDGES_BEFORE_FSYNC(
             "all nodes crash at once", AcknowledgedWritesSurvive.class, DiskMutants.AcknowledgesBeforeFsync::new),
     KEEPS_OUTBOX_IN_MEMORY(
-            "indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.KeepsOutboxInMemory::new),
+            "indexes despite isolated nodes", IndexesEqualTheirValues.class, IndexMutants.KeepsOutboxInMemory::new),
     IGNORES_CONTRADICTIONS(
-            "indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.IgnoresContradictions::new),
+            "indexes despite isolated nodes", IndexesEqualTheirValues.class, IndexMutants.IgnoresContradictions::new),
     REMOVES_NO_ENTRIES("indexes", IndexesEqualTheirValues.class, IndexMutants.RemovesNoEntries::new),
     SORTS_AT_ONE_OWNER(
-            "indexes beside isolated nodes", LocalIndexesAreConsistent.class, IndexMutants.SortsAtOneOwner::new),
+            "indexes despite isolated nodes", LocalIndexesAreConsistent.class, IndexMutants.SortsAtOneOwner::new),
     BUILDS_NOTHING("indexes", IndexesEqualTheirValues.class, IndexMutants.BuildsNothing::new),
     NEVER_CHECKS_ENTRIES(
-            "indexes beside a lost disk", IndexesEqualTheirValues.class, IndexMutants.NeverChecksEntries::new),
+            "indexes despite a lost disk", IndexesEqualTheirValues.class, IndexMutants.NeverChecksEntries::new),
     NOTIFIES_ONLY_AS_COORDINATOR(
             "changed keys during network partitions",
             StreamsShowEveryChange.class,
@@ -141,20 +141,20 @@ enum Mutant {
     PURGES_TOMBSTONES_AT_ONCE(
             "network splits and crashes", DeletedValuesStayDeleted.class, ReplicaMutants.PurgesTombstonesAtOnce::new),
     ANSWERS_BEFORE_PROMISING(
-            "tombstone purges beside isolated nodes",
+            "tombstone purges despite isolated nodes",
             DeletedValuesStayDeleted.class,
             PurgeMutants.AnswersBeforePromising::new),
     PROMISES_DESPITE_HINTS(
-            "tombstone purges beside isolated nodes",
+            "tombstone purges despite isolated nodes",
             DeletedValuesStayDeleted.class,
             PurgeMutants.PromisesDespiteHints::new),
     ACCEPTS_OLD_FENCES("tombstone purges", DeletedValuesStayDeleted.class, PurgeMutants.AcceptsOldFences::new),
     TRUSTS_STALE_PARTITIONS(
-            "tombstone purges beside restored disk images",
+            "tombstone purges despite restored disk images",
             DeletedValuesStayDeleted.class,
             PurgeMutants.TrustsStalePartitions::new),
     DISCARDS_NEWER_WRITES(
-            "tombstone purges beside restored disk images",
+            "tombstone purges despite restored disk images",
             AcknowledgedWritesSurvive.class,
             PurgeMutants.DiscardsNewerWrites::new),
     RESTORES_OUTDATED_BACKUPS(
@@ -263,23 +263,23 @@ enum Mutant {
     RESTORES_AS_NEW_WRITES(
             "a restored backup", DeletedValuesStayDeleted.class, RestoreMutants.RestoresAsNewWrites::new),
     LISTS_ONE_REPLICA(
-            "listings beside isolated nodes", StrictListingsSeeWrites.class, ListingMutants.ListsOneReplica::new),
+            "listings despite isolated nodes", StrictListingsSeeWrites.class, ListingMutants.ListsOneReplica::new),
     LISTS_TOMBSTONES(
-            "listings beside isolated nodes", StrictListingsHideDeletes.class, ListingMutants.ListsTombstones::new),
+            "listings despite isolated nodes", StrictListingsHideDeletes.class, ListingMutants.ListsTombstones::new),
     TRUSTS_THE_FIRST_OWNER(
-            "records beside isolated nodes", StrictReadsSeeWrites.class, RecordMutants.TrustsTheFirstOwner::new),
+            "records despite isolated nodes", StrictReadsSeeWrites.class, RecordMutants.TrustsTheFirstOwner::new),
     PAGES_ONLY_FORWARDS(
-            "records beside isolated nodes", StrictListingsSeeWrites.class, RecordMutants.PagesOnlyForwards::new),
+            "records despite isolated nodes", StrictListingsSeeWrites.class, RecordMutants.PagesOnlyForwards::new),
     SENDS_RECORDS_ONE_BY_ONE(
-            "records beside crashes", BatchesAreStoredWhole.class, RecordMutants.SendsRecordsOneByOne::new),
+            "records despite crashes", BatchesAreStoredWhole.class, RecordMutants.SendsRecordsOneByOne::new),
     WRITES_REPEATED_BATCHES_TWICE(
-            "listings beside isolated nodes", SiblingsAreConcurrent.class, RequestMutants.IgnoresIdempotencyKeys::new),
+            "listings despite isolated nodes", SiblingsAreConcurrent.class, RequestMutants.IgnoresIdempotencyKeys::new),
     CUTS_QUERIES_SHORT(
             "queries during crashes and network partitions",
             PagesShowEachItemOnce.class,
             ListingMutants.CutsListingsShort::new),
     CUTS_LISTINGS_SHORT(
-            "listings beside isolated nodes", ListingsAreComplete.class, ListingMutants.CutsListingsShort::new),
+            "listings despite isolated nodes", ListingsAreComplete.class, ListingMutants.CutsListingsShort::new),
     DELETES_LATER_WRITES(
             "background deletes while nodes crash",
             BulkDeletesSpareLaterWrites.class,
@@ -289,14 +289,14 @@ enum Mutant {
             BulkDeletesLeaveNothing.class,
             ListingMutants.CutsListingsShort::new),
     IGNORES_RENEWALS(
-            "requests without contexts beside crashes", ValuesExpireOnTime.class, ExpiryMutants.IgnoresRenewals::new),
+            "requests without contexts despite crashes", ValuesExpireOnTime.class, ExpiryMutants.IgnoresRenewals::new),
     IGNORES_DATES_OF_HEDGES("crashes", HedgesKeepLaterWrites.class, RepeatMutants.IgnoresDatesOfHedges::new),
     FORGETS_DELETES_OF_MISSING_KEYS(
-            "requests without contexts beside crashes",
+            "requests without contexts despite crashes",
             RepeatsChangeNothing.class,
             RepeatMutants.ForgetsDeletesOfMissingKeys::new),
     FORGETS_REPEATED_REQUESTS(
-            "requests without contexts beside crashes",
+            "requests without contexts despite crashes",
             RepeatsChangeNothing.class,
             RequestMutants.IgnoresIdempotencyKeys::new),
     NAMES_ALL_RECORDS_ALIKE(
@@ -311,17 +311,17 @@ enum Mutant {
     IGNORES_WHAT_PUTS_HAVE_SEEN(
             "documents", RemovedElementsStayAway.class, DocumentMutants.IgnoresWhatPutsHaveSeen::new),
     REPLACES_UNSEEN_CHANGES("documents", ChangesStay.class, DocumentMutants.ReplacesUnseenChanges::new),
-    TAKES_ONE_SIBLING("documents beside isolated nodes", ChangesStay.class, DocumentMutants.TakesOneSibling::new),
+    TAKES_ONE_SIBLING("documents despite isolated nodes", ChangesStay.class, DocumentMutants.TakesOneSibling::new),
     FORGETS_WHAT_DELETES_HAVE_SEEN(
-            "documents beside isolated nodes",
+            "documents despite isolated nodes",
             RemovedElementsStayAway.class,
             DocumentMutants.ForgetsWhatDeletesHaveSeen::new),
     VOTES_BEFORE_FSYNC(
             "strong keys at durability interval", VotesAreDurable.class, DiskMutants.AcknowledgesBeforeFsync::new),
     FORGETS_BALLOTS(
-            "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsBallots::new),
+            "strong keys despite isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsBallots::new),
     FORGETS_STRONG_REQUESTS(
-            "strong keys beside crashes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsRequests::new),
+            "strong keys despite crashes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsRequests::new),
     TAKES_LATE_WRITES_FOR_FRESH(
             "items that arrive later than their keys remember",
             StrongKeysAreLinearizable.class,
@@ -335,11 +335,11 @@ enum Mutant {
     MISSES_EXPIRED_ITEMS("items expire", OnlyDueItemsVanish.class, UpkeepMutants.SkipsPartitions::new),
     LEAVES_DELETED_TABLES("items expire", OnlyDueItemsVanish.class, UpkeepMutants.LeavesDeletedTables::new),
     READS_ONE_OWNER(
-            "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ReadsOneOwner::new),
+            "strong keys despite isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ReadsOneOwner::new),
     IGNORES_ACCEPTED_STATES(
-            "strong keys beside crashes", StrongKeysAreLinearizable.class, StrongMutants.IgnoresAcceptedStates::new),
+            "strong keys despite crashes", StrongKeysAreLinearizable.class, StrongMutants.IgnoresAcceptedStates::new),
     LETS_INCOMPLETE_OWNERS_VOTE(
-            "strong keys beside wiped disks",
+            "strong keys despite wiped disks",
             StrongKeysAreLinearizable.class,
             AntiEntropyMutants.CountsIncompleteOwners::new),
     COMMITS_WITHOUT_CONDITION(

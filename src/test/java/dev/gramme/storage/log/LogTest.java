@@ -258,7 +258,7 @@ class LogTest {
     }
 
     @Test
-    void a_hole_in_unforced_writes_is_no_damage() throws IOException {
+    void a_hole_in_unsynced_writes_is_no_damage() throws IOException {
         List<Long> ends = write(writer(1 << 20), 10, false);
         byte[] bytes = Files.readAllBytes(onlySegment());
         Arrays.fill(bytes, (int) (long) ends.get(3), (int) (long) ends.get(4), (byte) 0);
