@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param groups in the order of their times
  * @param forgotten the changes that were dropped from the list, with all earlier ones of the same actors
- * @param droppedTime the hybrid logical time of the latest dropped group; 0 if unknown. The list can't tell, because
- *     a merge with a stale replica puts older groups before the gap
+ * @param droppedTime the hybrid logical time just after the latest dropped group; 0 if unknown. The list can't tell,
+ *     because a merge with a stale replica puts older groups before the gap
  */
 record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTime) {
 
@@ -289,7 +289,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
             }
         }
         left.addAll(groups.subList(dropped, groups.size()));
-        return new RecentChanges(left, gone, Math.max(droppedTime, groups.get(dropped - 1).time));
+        return new RecentChanges(left, gone, Math.max(droppedTime, groups.get(dropped - 1).time + 1));
     }
 
     /** @param left the number of changes from this group on */
