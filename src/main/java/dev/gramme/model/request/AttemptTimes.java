@@ -3,6 +3,7 @@ package dev.gramme.model.request;
 import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -80,7 +81,9 @@ public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMill
     }
 
     private boolean mayBeForgottenBy(VersionSet state, RetryWindow window) {
-        return isSinceFirst(state.replaced().forgottenTime(window));
+        // If the last write wins, the winner's own entry may push another out of a full list before it is removed.
+        int limit = Math.min(window.replacedWrites(), ReplacedWrites.MAX_REPLACED - 1);
+        return isSinceFirst(state.replaced().forgottenTime(limit));
     }
 
     private boolean isSinceFirst(long time) {

@@ -31,15 +31,14 @@ final class ConflictRules {
         for (Version sibling : siblings) {
             winner = sibling.isLaterThan(winner) ? sibling : winner;
         }
-        ReplacedWrites overridden = state.replaced();
+        // Another version of the winner's write may have been overridden or replaced. The write itself is still there.
+        ReplacedWrites overridden = state.replaced().without(winner.content().idempotencyKey());
         for (Version sibling : siblings) {
-            if (!sibling.dot().equals(winner.dot())
+            if (!VersionSet.isSameWrite(sibling, winner)
                     && !sibling.content().idempotencyKey().isEmpty()) {
                 overridden = overridden.with(ReplacedWrite.of(sibling, sibling.time()));
             }
         }
-        // Another version of the winner's write may have been overridden or replaced. The write itself is still there.
-        overridden = overridden.without(winner.content().idempotencyKey());
         return siblings.size() == 1 && overridden.equals(state.replaced())
                 ? state
                 : new VersionSet(state.context(), List.of(winner), overridden);

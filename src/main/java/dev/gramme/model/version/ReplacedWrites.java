@@ -137,9 +137,9 @@ public final class ReplacedWrites {
         return kept.withResent(resent.newest(limit));
     }
 
-    /** Returns the hybrid logical time up to which newer entries may have pushed out others; 0 if there is room. */
-    public long forgottenTime(RetryWindow window) {
-        return size < window.replacedWrites() ? 0 : time(size - window.replacedWrites());
+    /** Returns the hybrid logical time up to which {@code limit} entries may have pushed out others; 0 if fewer. */
+    public long forgottenTime(int limit) {
+        return size < limit ? 0 : time(size - limit);
     }
 
     public ResentWrites resent() {

@@ -56,7 +56,7 @@ final class KeyMemory {
     void stored(NodeId node, VersionSet state, RetryWindow window, long nowNanos, BooleanSupplier hasOlderMembers) {
         long dayAgo = state.latestTime() - HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS);
         forgottenTime =
-                Math.max(forgottenTime, Math.max(dayAgo, state.replaced().forgottenTime(window)));
+                Math.max(forgottenTime, Math.max(dayAgo, state.replaced().forgottenTime(window.replacedWrites())));
         ResentWrites resent = state.replaced().resent();
         int oldest = resent.entries().size() - window.replacedWrites();
         long evictedTime = Math.max(
