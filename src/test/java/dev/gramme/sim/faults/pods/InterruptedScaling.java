@@ -35,6 +35,10 @@ final class InterruptedScaling {
         settleAt(6, "after growing again");
         restartTooFewPods();
         stopWhileShrinking();
+        if (set.needsOperator()) {
+            set.scale(6);
+            await(set::isSettled, () -> false, "scaling up again does not end the stalled leave");
+        }
     }
 
     private void loseJoiningPod(int from, int to) {
@@ -82,10 +86,17 @@ final class InterruptedScaling {
     }
 
     private void await(BooleanSupplier condition, String finding) {
+        await(condition, set::needsOperator, finding);
+    }
+
+    private void await(BooleanSupplier condition, BooleanSupplier isExcused, String finding) {
         long endNanos = cluster.timeline().nowNanos() + LIMIT_NANOS;
         while (checker.findings().isEmpty() && !condition.getAsBoolean()) {
             pass(2);
             if (cluster.timeline().nowNanos() > endNanos) {
+                if (isExcused.getAsBoolean()) {
+                    return;
+                }
                 checker.add(finding);
             }
         }

@@ -101,6 +101,11 @@ public final class SimStatefulSet {
         }
     }
 
+    /** Whether pods that the fault has stalled could not leave, and the others ask the operator to scale up again. */
+    boolean needsOperator() {
+        return isLeaveStalled && cluster.scenario().has(Fault.STALL_PODS);
+    }
+
     void scale(int size) {
         cluster.trace().note(timeline.nowNanos(), "*** scaled to " + size);
         sizes.set(size);
