@@ -21,9 +21,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,19 +30,8 @@ import org.jspecify.annotations.Nullable;
  * version holds the whole document, and siblings can be merged. {@code seen} is the client's causal context.
  */
 final class DocumentWriter {
-    /** This many of the latest documents are kept decoded, because they are likely to be changed again. */
-    private static final int MAX_LATEST = 16;
-
     private final VersionMinter minter;
-
-    private final Map<Dot, Latest> latest = new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Dot, Latest> eldest) {
-            return size() > MAX_LATEST;
-        }
-    };
-
-    private record Latest(Content content, DocumentState document) {}
+    private final DecodedDocuments decoded = new DecodedDocuments();
 
     DocumentWriter(VersionMinter minter) {
         this.minter = minter;
@@ -111,12 +98,13 @@ final class DocumentWriter {
         DocumentState changed =
                 document.with(minted, seen, time, event.cluster().retryWindow(), expiredMillis);
         Content content = changed.content();
+        Version version = new Version(dot, time, content);
         CausalContext replaced = document.replacedBy(fresh.getFirst().action(), seen, expiredMillis);
         VersionSet written = rememberingResent(before, commands, document, event)
                 .rememberingResent(document.mergedCopies())
-                .put(replaced, new Version(dot, time, content));
+                .put(replaced, version);
         VersionSet after = rememberingResent(written, commands, changed, event);
-        latest.put(dot, new Latest(content, changed));
+        decoded.add(version, changed);
         // The client has replaced all that it has seen beyond the vector.
         CausalContext context = seen.vector().withDot(dot);
         return new VersionWriter.NewState(after, dot, time, context, content.expiresMillis());
@@ -155,11 +143,8 @@ final class DocumentWriter {
         if (before.siblings().size() != 1) {
             return DocumentState.of(before);
         }
-        Version only = before.siblings().getFirst();
-        Latest known = latest.remove(only.dot());
-        return known != null && only.content().equals(known.content)
-                ? known.document.storedIn(before)
-                : DocumentState.of(before);
+        DocumentState known = decoded.take(before.siblings().getFirst());
+        return known != null ? known.storedIn(before) : DocumentState.of(before);
     }
 
     /** Gives each change a dot of its own, all of one actor: the context of the state covers them with the last one. */
