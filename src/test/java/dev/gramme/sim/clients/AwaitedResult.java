@@ -9,6 +9,8 @@ import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.NodeTimes;
 import dev.gramme.sim.history.StrongOperation;
 import dev.gramme.sim.history.StrongOperation.FirstResult;
 
@@ -35,9 +37,20 @@ final class AwaitedResult {
     void answered(Object answer, NodeProcess asked, Key key, StrongOperation write) {
         if (answer instanceof ItemResult) {
             write.firstResult(FirstResult.RETURNED);
+        } else if (isLost(answer) && haveMostClocksJumped()) {
+            write.firstResult(FirstResult.LOST_IN_CLOCK_JUMP);
         } else if (isLost(answer)) {
             write.firstResult(hasProposerFailed(asked, key) ? FirstResult.LOST_WITH_PROPOSER : FirstResult.LOST);
         }
+    }
+
+    /** A key drops results by their age, which proposers then judge differently. */
+    private boolean haveMostClocksJumped() {
+        NodeTimes times = cluster.history().times();
+        long nowNanos = cluster.timeline().nowNanos();
+        return times.spreadMillis(sentNanos, nowNanos)
+                        > cluster.limits().retryWindow().strongMillis()
+                && times.excuse(sentNanos, nowNanos) == Excuse.MOST_CLOCKS_WRONG;
     }
 
     private boolean hasProposerFailed(NodeProcess asked, Key key) {

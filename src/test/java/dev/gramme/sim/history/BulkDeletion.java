@@ -95,12 +95,17 @@ public final class BulkDeletion {
 
     /** Returns whether the record of the delete was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayBeLost(History history) {
-        if (history.losses().nodesWith(Losses.Kind.SILENT, invokedNanos, Long.MAX_VALUE) > 1) {
+        if (isOnLostDisks(history)) {
             return true;
         }
         long window = history.losses().maxUnsyncedNanos();
         return window > 0
                 && history.losses().nodesWith(Losses.Kind.UNSYNCED_WRITES, invokedNanos, begunNanos + window) > 0;
+    }
+
+    /** Returns whether several disks were destroyed or rolled back after the client had asked for the delete. */
+    public boolean isOnLostDisks(History history) {
+        return history.losses().nodesWith(Losses.Kind.SILENT, invokedNanos, Long.MAX_VALUE) > 1;
     }
 
     public boolean isCancelledAtEnd() {

@@ -59,7 +59,8 @@ public final class StrongOperation {
     public enum FirstResult {
         RETURNED,
         LOST,
-        LOST_WITH_PROPOSER
+        LOST_WITH_PROPOSER,
+        LOST_IN_CLOCK_JUMP
     }
 
     private final String name;

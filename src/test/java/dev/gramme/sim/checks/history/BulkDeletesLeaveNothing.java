@@ -1,5 +1,6 @@
 package dev.gramme.sim.checks.history;
 
+import dev.gramme.model.version.Dot;
 import dev.gramme.sim.history.BulkDeletion;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
@@ -7,6 +8,7 @@ import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that nothing is left of what a background delete had to delete, once it says that it is done: of each value
@@ -32,16 +34,18 @@ public final class BulkDeletesLeaveNothing implements Checker {
         finalState.merged().values().forEach(value -> {
             Write write = history.writeOf(value);
             if (mustDelete(bulk, write, history)
-                    && history.tally()
-                            .judges(
-                                    BulkDeletesLeaveNothing.class,
-                                    bulk.canDate(history.ledger().require(value.dot()), history)
-                                            ? null
-                                            : Excuse.ORDERED_BY_CLOCKS)) {
+                    && history.tally().judges(BulkDeletesLeaveNothing.class, excuse(bulk, value.dot(), history))) {
                 found.add(bulk + " is done, and has left " + history.ledger().require(value.dot()) + ": "
                         + finalState.describe(history));
             }
         });
+    }
+
+    private static @Nullable Excuse excuse(BulkDeletion bulk, Dot left, History history) {
+        if (bulk.isOnLostDisks(history)) {
+            return Excuse.COPIES_LOST;
+        }
+        return bulk.canDate(history.ledger().require(left), history) ? null : Excuse.ORDERED_BY_CLOCKS;
     }
 
     /** Counts the key's values that had to go, and are gone. */

@@ -16,7 +16,12 @@ public final class ResultsAreReturned implements Checker {
         history.strongOperations().forEach((key, operations) -> {
             for (StrongOperation write : operations) {
                 FirstResult fate = write.firstResult();
-                Excuse excuse = fate == FirstResult.LOST_WITH_PROPOSER ? Excuse.RESULT_LOST_WITH_PROPOSER : null;
+                Excuse excuse = switch (fate) {
+                    case LOST_WITH_PROPOSER -> Excuse.RESULT_LOST_WITH_PROPOSER;
+                    case LOST_IN_CLOCK_JUMP -> Excuse.MOST_CLOCKS_WRONG;
+                    case RETURNED, LOST -> null;
+                    case null -> null;
+                };
                 if (fate != null && history.tally().judges(getClass(), excuse) && fate == FirstResult.LOST) {
                     violations.add(key + ": the result is lost of " + write);
                 }
