@@ -6,7 +6,10 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.function.BooleanSupplier;
 
-/** Scales a set of one pod up and down, and interrupts that at the worst moments. No operator comes to help. */
+/**
+ * Scales a set of one pod up and down, and interrupts that at the worst moments. An operator helps only if
+ * stalled pods could not leave.
+ */
 final class InterruptedScaling {
 
     private static final long LIMIT_NANOS = 30 * Timeline.SECOND;
@@ -36,13 +39,12 @@ final class InterruptedScaling {
         restartTooFewPods();
         stopWhileShrinking();
         if (set.needsOperator()) {
-            set.scale(6);
-            await(set::isSettled, () -> false, "scaling up again does not end the stalled leave");
+            settleAt(6, "after a stalled leave");
         }
     }
 
     private void loseJoiningPod(int from, int to) {
-        beginChange(to);
+        beginChange(to, () -> false);
         cluster.disturbed();
         pod(to - 1).crash();
         settleAt(from, "after a joining pod has died");
@@ -61,7 +63,7 @@ final class InterruptedScaling {
 
     /** A full disk holds the change up until all pods have read the size 0. */
     private void stopWhileShrinking() {
-        beginChange(3);
+        beginChange(3, set::needsOperator);
         cluster.disturbed();
         pod(1).fillDisk();
         set.scale(0);
@@ -69,14 +71,16 @@ final class InterruptedScaling {
         cluster.disturbed();
         pod(1).freeDisk();
         await(() -> cluster.nodes().stream().noneMatch(SimNode::isUp), "the pods do not stop at size 0");
-        settleAt(3, "after a stop during the move");
+        set.scale(3);
+        await(set::isSettled, set::needsOperator, "the set does not settle at 3 pods after a stop during the move");
     }
 
-    private void beginChange(int size) {
+    private void beginChange(int size, BooleanSupplier isExcused) {
         set.scale(size);
         await(
                 () -> cluster.serving().stream()
                         .anyMatch(process -> process.topology().target() != null),
+                isExcused,
                 "no change to " + size + " pods begins");
     }
 
@@ -86,7 +90,7 @@ final class InterruptedScaling {
     }
 
     private void await(BooleanSupplier condition, String finding) {
-        await(condition, set::needsOperator, finding);
+        await(condition, () -> false, finding);
     }
 
     private void await(BooleanSupplier condition, BooleanSupplier isExcused, String finding) {

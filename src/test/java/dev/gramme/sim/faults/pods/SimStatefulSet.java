@@ -101,7 +101,7 @@ public final class SimStatefulSet {
         }
     }
 
-    /** Whether pods that the fault has stalled could not leave, and the others ask the operator to scale up again. */
+    /** Whether the pods report a stalled leave, which {@link Fault#STALL_PODS} can cause. */
     boolean needsOperator() {
         return isLeaveStalled && cluster.scenario().has(Fault.STALL_PODS);
     }
