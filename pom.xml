@@ -26,8 +26,11 @@
     <!-- H2's assertions are off, as in production, because they fail on damaged pages and in stores that are closing.
          The serial collector and reduced inlining save CPU time. -->
     <test.jvm>-da:org.h2... -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m -XX:FreqInlineSize=50</test.jvm>
+    <!-- Huge pages save CPU time on Linux. The other two flags silence systems without them. .mvn/jvm.config has the
+         same flags for Maven itself. -->
+    <huge-pages>-XX:+UseTransparentHugePages -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off</huge-pages>
     <!-- In short tests, the optimising compiler takes more CPU time than it saves. -->
-    <short.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</short.jvm>
+    <short.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m ${huge-pages}</short.jvm>
     <!-- The short suite skips tests tagged "slow", uses fewer seeds, and starts only one real cluster. -->
     <simulator.jvm>${short.jvm}</simulator.jvm>
     <test.excluded-tags>slow</test.excluded-tags>

@@ -314,6 +314,7 @@ class ImportCommandTest {
     }
 
     @Test
+    @Tag("slow")
     void a_record_that_is_too_large_for_any_request_takes_no_other_with_it() throws IOException {
         int limit = 3 << 20;
         node.batches = a -> {

@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +148,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void a_node_that_stops_in_the_middle_of_a_response_is_given_up_and_avoided() throws Exception {
         second.answering(Reply.of(200, "value"));
         List<Socket> connections = new CopyOnWriteArrayList<>();

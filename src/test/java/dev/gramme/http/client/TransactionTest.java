@@ -320,6 +320,7 @@ class TransactionTest {
     }
 
     @Test
+    @Tag("slow")
     void a_lock_that_its_coordinator_has_left_is_explained_and_then_dropped() {
         Action lock = new Action.Lock(Bytes.utf8("gone"), new Dot(9, 9), false);
         server.node()

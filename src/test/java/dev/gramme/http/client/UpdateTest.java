@@ -140,6 +140,7 @@ class UpdateTest {
     }
 
     @Test
+    @Tag("slow")
     void a_transaction_fails_its_condition_if_the_value_has_expired_since_it_was_read() {
         Bucket<Stock> stock = gramme.bucket("strong", Stock.class);
         stock.expiringAfter(Duration.ofSeconds(3)).put("fleeting", new Stock(7));

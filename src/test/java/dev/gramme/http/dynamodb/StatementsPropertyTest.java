@@ -143,6 +143,7 @@ class StatementsPropertyTest {
     /** The work of a statement is bounded by its length times the limit on nesting. */
     @ParameterizedTest
     @ValueSource(strings = {"(", "NOT ", "[", "size(", "/* "})
+    @Tag("slow")
     void a_statement_that_would_take_more_than_linear_work_is_refused(String piece) {
         assertThat(isAccepted(
                         "SELECT * FROM one WHERE " + piece.repeat(8_000 / piece.length()) + "id = 'a'", List.of()))

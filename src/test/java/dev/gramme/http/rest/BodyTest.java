@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bodies that are too large, too short, too slow, or in pieces. */
@@ -128,6 +129,7 @@ class BodyTest {
     }
 
     @Test
+    @Tag("slow")
     void a_client_that_stalls_in_its_body_is_disconnected_by_the_idle_timeout() throws IOException {
         try (RawHttp http = new RawHttp(server)) {
             http.write("PUT /v1/kv/b/k HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nshort");
@@ -137,6 +139,7 @@ class BodyTest {
     }
 
     @Test
+    @Tag("slow")
     void a_client_that_stalls_in_its_headers_is_disconnected_by_the_idle_timeout() throws IOException {
         try (RawHttp http = new RawHttp(server)) {
             http.write("PUT /v1/kv/b/k HTTP/1.1\r\nHost:");

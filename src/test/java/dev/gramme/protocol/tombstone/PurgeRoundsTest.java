@@ -21,6 +21,7 @@ import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first owner of a partition looks for keys to purge and leads rounds. */
@@ -29,6 +30,7 @@ class PurgeRoundsTest {
     private final RecordingPurgeStore store = fixture.store;
 
     @Test
+    @Tag("slow")
     void passes_run_only_where_purges_are_on_and_background_work_may_run() {
         store.page = new PurgeStore.Page(List.of(), 0, false, null);
         NodeId first = RING.owners(0).get(0);

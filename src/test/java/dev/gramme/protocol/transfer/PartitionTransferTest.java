@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A joining node receives the partitions that it gains: n4 joins the ring of n1, n2 and n3. */
@@ -151,6 +152,7 @@ class PartitionTransferTest extends TransferFixture {
     }
 
     @Test
+    @Tag("slow")
     void a_lost_page_is_requested_again() {
         fill();
         int[] pages = new int[1];

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ class BatchCostTest {
     private static final String PUT = "'op':'put','ifNoneMatch':'\\'none\\'','base64':'" + "/".repeat(1_368) + "'";
 
     @Test
+    @Tag("slow")
     void an_operation_allocates_a_small_multiple_of_its_value(@TempDir Path directory) throws IOException {
         Set<Thread> others = Thread.getAllStackTraces().keySet();
         try (RestServer server = new RestServer(directory);

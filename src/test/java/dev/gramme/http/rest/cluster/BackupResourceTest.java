@@ -210,6 +210,7 @@ class BackupResourceTest {
     }
 
     @Test
+    @Tag("slow")
     void a_damaged_or_invalid_page_is_refused_as_a_whole() {
         write();
         byte[] page = pages("states").getFirst();

@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -177,6 +178,7 @@ class ListingTest {
     }
 
     @Test
+    @Tag("slow")
     void pages_of_any_size_show_each_key_once_and_values_if_asked() {
         TreeSet<String> expected = new TreeSet<>();
         for (int i = 0; i < 40; i++) {

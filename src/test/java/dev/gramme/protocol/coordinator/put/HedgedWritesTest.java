@@ -204,6 +204,7 @@ class HedgedWritesTest {
     }
 
     @Test
+    @Tag("slow")
     void a_forwarding_node_reminds_the_first_coordinator_of_a_hedge_that_stays_silent() {
         MiniCluster four = new MiniCluster(4, 3);
         introduceMembers(four);

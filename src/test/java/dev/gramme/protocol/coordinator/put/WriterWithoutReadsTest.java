@@ -13,6 +13,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ class WriterWithoutReadsTest {
     private final MiniCluster three = new MiniCluster(3, 3);
 
     @Test
+    @Tag("slow")
     void a_write_replaces_all_earlier_ones_of_the_same_writer_at_an_owner_that_has_only_the_first() {
         NodeId first = three.ids.get(0);
         NodeId late = three.ids.get(2);
