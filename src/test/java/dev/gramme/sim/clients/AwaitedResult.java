@@ -14,7 +14,7 @@ import dev.gramme.sim.history.NodeTimes;
 import dev.gramme.sim.history.StrongOperation;
 import dev.gramme.sim.history.StrongOperation.FirstResult;
 
-/** Tells whether a write's proposer has timed out, given up or been suspected while the client waited. */
+/** Records whether a write's result was returned, or else whether a failed proposer or a clock jump explains it. */
 final class AwaitedResult {
     private static final long TIMEOUT_NANOS =
             PlaneSettings.defaults(new NodeId("n"), 1).replicaTimeoutMillis() * Timeline.MILLI;
@@ -37,10 +37,10 @@ final class AwaitedResult {
     void answered(Object answer, NodeProcess asked, Key key, StrongOperation write) {
         if (answer instanceof ItemResult) {
             write.firstResult(FirstResult.RETURNED);
-        } else if (isLost(answer) && haveMostClocksJumped()) {
-            write.firstResult(FirstResult.LOST_IN_CLOCK_JUMP);
+        } else if (isLost(answer) && hasProposerFailed(asked, key)) {
+            write.firstResult(FirstResult.LOST_WITH_PROPOSER);
         } else if (isLost(answer)) {
-            write.firstResult(hasProposerFailed(asked, key) ? FirstResult.LOST_WITH_PROPOSER : FirstResult.LOST);
+            write.firstResult(haveMostClocksJumped() ? FirstResult.LOST_IN_CLOCK_JUMP : FirstResult.LOST);
         }
     }
 

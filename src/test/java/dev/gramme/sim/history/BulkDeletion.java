@@ -95,7 +95,7 @@ public final class BulkDeletion {
 
     /** Returns whether the record of the delete was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayBeLost(History history) {
-        if (isOnLostDisks(history)) {
+        if (history.losses().nodesWith(Losses.Kind.SILENT, invokedNanos, Long.MAX_VALUE) > 1) {
             return true;
         }
         long window = history.losses().maxUnsyncedNanos();
@@ -103,9 +103,9 @@ public final class BulkDeletion {
                 && history.losses().nodesWith(Losses.Kind.UNSYNCED_WRITES, invokedNanos, begunNanos + window) > 0;
     }
 
-    /** Returns whether several disks were destroyed or rolled back after the client had asked for the delete. */
-    public boolean isOnLostDisks(History history) {
-        return history.losses().nodesWith(Losses.Kind.SILENT, invokedNanos, Long.MAX_VALUE) > 1;
+    /** Returns whether several disks were rolled back without a witness after the client had asked for the delete. */
+    public boolean mayBeRolledBack(History history) {
+        return history.losses().nodesWith(Losses.Kind.UNWITNESSED_ROLLBACK, invokedNanos, Long.MAX_VALUE) > 1;
     }
 
     public boolean isCancelledAtEnd() {

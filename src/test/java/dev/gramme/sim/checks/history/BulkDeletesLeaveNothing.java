@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Checks that nothing is left of what a background delete had to delete, once it says that it is done: of each value
  * that a strict read at its beginning would have found. Values that expire are left out. So are those of nodes that
  * were killed or could not be reached, if the nodes' times were too far apart to date them. A delete may also be lost
- * with several disks.
+ * when several disks are rolled back without a witness.
  */
 public final class BulkDeletesLeaveNothing implements Checker {
     @Override
@@ -43,7 +43,7 @@ public final class BulkDeletesLeaveNothing implements Checker {
     }
 
     private static @Nullable Excuse excuse(BulkDeletion bulk, Dot left, History history) {
-        if (bulk.isOnLostDisks(history)) {
+        if (bulk.mayBeRolledBack(history)) {
             return Excuse.COPIES_LOST;
         }
         return bulk.canDate(history.ledger().require(left), history) ? null : Excuse.ORDERED_BY_CLOCKS;
