@@ -50,9 +50,9 @@ public final class ReplicaChanges {
 
     private void runUntilStep(int wanted) {
         Timeline timeline = cluster.timeline();
-        // With small pages, a transfer costs a round trip for every few keys, so each step gets the whole limit,
-        // and a multiple of it between sites.
-        int limitsPerStep = cluster.sites().areApart() ? 4 : 1;
+        // With small pages, a transfer costs a round trip for every few keys, and the clients keep adding keys. So
+        // each step gets a multiple of the limit, and more between sites.
+        int limitsPerStep = cluster.sites().areApart() ? 4 : 2;
         boolean isSlow = cluster.scenario().has(Feature.SMALL_PAGES);
         long endNanos = timeline.nowNanos() + LIMIT_NANOS * (isSlow ? limitsPerStep * (wanted - step) : 1);
         while (step < wanted && timeline.nowNanos() < endNanos) {
