@@ -107,8 +107,16 @@ final class Snapshots {
         after(4_000 + WITNESSED_MILLIS, () -> {
             restored.rollBackDisk(isOnlyFault() ? Witnesses.SOME : Witnesses.UNCERTAIN);
             others.forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
+            // The manual asks for this on all nodes, but those with a witness must be safe without it.
+            cluster.nodes().stream().filter(this::hasNoWitness).forEach(SimNode::deleteShutdownMark);
             cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
         });
+    }
+
+    private boolean hasNoWitness(SimNode node) {
+        SavedMarks snapshot = node.disk().marksOfSnapshot();
+        return cluster.nodes().stream()
+                .allMatch(other -> snapshot.accountsFor(other.disk().marks().of(node.id())));
     }
 
     /** Other faults may keep the marks from reaching the witnesses that a script has planned. */
