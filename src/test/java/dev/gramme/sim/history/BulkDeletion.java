@@ -103,7 +103,7 @@ public final class BulkDeletion {
                 && history.losses().nodesWith(Losses.Kind.UNSYNCED_WRITES, invokedNanos, begunNanos + window) > 0;
     }
 
-    /** Returns whether several disks were rolled back without a witness after the client had asked for the delete. */
+    /** Returns whether several disks were rolled back after the delete was requested, unwitnessed by some members. */
     public boolean mayBeRolledBack(History history) {
         return history.losses().nodesWith(Losses.Kind.UNWITNESSED_ROLLBACK, invokedNanos, Long.MAX_VALUE) > 1;
     }

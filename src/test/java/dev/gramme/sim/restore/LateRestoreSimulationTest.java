@@ -48,6 +48,31 @@ class LateRestoreSimulationTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void an_old_context_covers_new_writes_unless_the_shutdown_marks_are_deleted(boolean deletes, boolean isCovered) {
+        Randomness dice = new Randomness(1);
+        start(SimCluster.forCosts(dice, Tampering.NONE, new Trace(null)), dice);
+        write(keys, value(0));
+        whileStopped(SimNode::snapshotDisk);
+        IntStream.rangeClosed(1, 4).forEach(number -> write(keys, value(number)));
+        List<Message.KeyState> seen = client.backUp();
+        whileStopped(node -> {
+            node.rollBackDisk(Witnesses.UNCERTAIN);
+            if (deletes) {
+                node.deleteShutdownMark();
+            }
+        });
+        write(keys, value(50));
+
+        assertThat(seen.stream().filter(each -> keys.contains(each.key())).anyMatch(this::coversCurrentState))
+                .isEqualTo(isCovered);
+    }
+
+    private boolean coversCurrentState(Message.KeyState old) {
+        return old.state().context().covers(cluster.mergedState(old.key()).context());
+    }
+
+    @ParameterizedTest
     @CsvSource({"1, SIBLINGS", "2, LAST_WRITE_WINS", "3, MERGE"})
     void writes_after_a_rollback_of_all_disks_are_kept_and_reported(long seed, ConflictPolicy policy) {
         Randomness dice = new Randomness(seed);
@@ -62,9 +87,7 @@ class LateRestoreSimulationTest {
         write(keys.subList(6, 8), Content.delete());
         List<Key> covered = backup.stream()
                 .filter(each -> keys.subList(0, 8).contains(each.key()))
-                .filter(each -> each.state()
-                        .context()
-                        .covers(cluster.mergedState(each.key()).context()))
+                .filter(this::coversCurrentState)
                 .map(Message.KeyState::key)
                 .toList();
         assertThat(covered).as("the keys with reused dots").isNotEmpty();
