@@ -52,6 +52,9 @@ public final class ClockWatch {
     /** The offset of the machine's clock when the last poll began. */
     private long polledOffset;
 
+    /** The offset of this node's time when the last poll began. */
+    private long offsetBeforePoll;
+
     /** @param isAlone whether this node is the only member of its ring */
     public ClockWatch(NodeId self, long seed, boolean isAlone) {
         this.self = self;
@@ -162,7 +165,15 @@ public final class ClockWatch {
             return isDue || members.stream().anyMatch(id -> !askedNanos.containsKey(id) && mayAnswer.test(id));
         }
         return isContradicted
+                || (isDue && isPartlyCorrected())
                 || (isDue && !isPrecise && members.stream().anyMatch(id -> !known.knows(id) && mayAnswer.test(id)));
+    }
+
+    /** Delayed answers prove only a part of a clock's error, so polls are repeated as long as they move the time. */
+    private boolean isPartlyCorrected() {
+        return !isPrecise
+                && time.offset() != time.clockOffset()
+                && Math.abs(time.offset() - offsetBeforePoll) > ClusterTime.RETURN_MILLIS;
     }
 
     private void beginCheck(Now machine) {
@@ -177,6 +188,7 @@ public final class ClockWatch {
         known.remember(readings);
         beginCheck(machine);
         isPolling = true;
+        offsetBeforePoll = time.offset();
         polledOffset = ClusterTime.offsetOf(machine);
     }
 

@@ -166,6 +166,21 @@ class ClockWatchTest {
         assertThat(first.error()).isBetween(-21L, 0L);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 2", "3, 4"})
+    void a_correction_from_delayed_answers_is_completed_at_the_next_check(int slow, int alsoSlow) {
+        Machine first = start(600, 0, 0, 0, 0);
+        machines.get(slow).delayMillis = () -> 200;
+        machines.get(alsoSlow).delayMillis = () -> 200;
+        first.restart();
+        run(1);
+        assertThat(first.error()).isEqualTo(201);
+
+        machines.forEach(machine -> machine.delayMillis = () -> 0);
+        run(2);
+        assertThat(first.error()).isBetween(-1L, 1L);
+    }
+
     @Test
     void a_member_that_returns_decides_between_two_clocks_at_the_next_check() {
         Machine first = start(-1_000, 0, 0, 0);
