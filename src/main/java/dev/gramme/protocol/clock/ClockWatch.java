@@ -14,7 +14,9 @@ import java.util.function.Predicate;
 
 /**
  * Asks the other members for the time, and keeps this node's {@link ClusterTime} up to date. While all is well, it asks
- * one member now and then. It <em>polls</em> all of them after the start, and when it finds a new difference.
+ * one member now and then. It <em>polls</em> all of them after the start, when it finds a new difference, and when the
+ * members change before the time is confirmed. It repeats a poll that found no majority for its own clock, or that
+ * corrected the time only partly.
  *
  * <p>The methods take the uncorrected reading of the machine's clocks. Not thread-safe.
  */
@@ -134,7 +136,7 @@ public final class ClockWatch {
             hasStarted = false;
             return;
         }
-        known.retain(members);
+        boolean haveMembersChanged = known.retain(members);
         Predicate<NodeId> mayAnswer = id -> !id.equals(self) && isUp.test(id);
         boolean isDue = isCheckDue(machine);
         if (!hasStarted) {
@@ -142,6 +144,9 @@ public final class ClockWatch {
             startedNanos = machine.nanos();
             beginPoll(machine);
         } else if (hasJumped(machine) || (!isPolling && needsPoll(members, mayAnswer, isDue))) {
+            beginPoll(machine);
+        } else if (haveMembersChanged && !isPolling && !time.isConfirmed()) {
+            // The members that answer may be a majority now, and strict requests are refused until they are counted.
             beginPoll(machine);
         } else if (isDue && !isPolling) {
             beginCheck(machine);

@@ -20,13 +20,15 @@ final class KnownClocks {
     private final Map<NodeId, Long> shortestTripMillis = new LinkedHashMap<>();
     private List<NodeId> members = List.of();
 
-    /** Forgets the readings if the members have changed, because the median may then be another. */
-    void retain(List<NodeId> present) {
-        if (!members.equals(present)) {
-            members = present;
-            polled.clear();
-            shortestTripMillis.keySet().retainAll(present);
+    /** Returns whether the members have changed. If so, it forgets the readings, because the median may be another. */
+    boolean retain(List<NodeId> present) {
+        if (members.equals(present)) {
+            return false;
         }
+        members = present;
+        polled.clear();
+        shortestTripMillis.keySet().retainAll(present);
+        return true;
     }
 
     /** Notes a round trip, and returns whether it was prompt. The record ages, in case the link has become slower. */

@@ -374,6 +374,20 @@ class ClockWatchTest {
     }
 
     @Test
+    void a_ring_change_that_restores_a_majority_confirms_the_time_at_once() {
+        Machine first = start(0, 0, 0, 0);
+        machines.subList(2, 4).forEach(machine -> machine.side = 1);
+        machines.forEach(Machine::restart);
+        run(1);
+        assertThat(first.now().isConfirmed()).isFalse();
+
+        members.removeLast();
+        first.advance();
+        deliverUntil(elapsedMillis);
+        assertThat(first.now().isConfirmed()).isTrue();
+    }
+
+    @Test
     void a_node_that_reaches_only_older_versions_asks_nobody_and_trusts_its_clock() {
         Machine first = start(0, 0, 0);
         machines.get(1).isOlder = true;

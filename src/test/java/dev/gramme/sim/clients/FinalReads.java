@@ -29,7 +29,6 @@ public final class FinalReads {
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final int MAX_PAUSES = 5_000;
     private static final long PAUSE_NANOS = 2 * Timeline.MILLI;
-    private static final long CLOCK_POLL_NANOS = 2 * Timeline.SECOND;
 
     private final SimCluster cluster;
     private final SortedMap<Key, VersionSet> merged = new TreeMap<>();
@@ -40,7 +39,6 @@ public final class FinalReads {
     }
 
     public List<FinalState> read() {
-        awaitClockPoll();
         SortedSet<Key> keys = new TreeSet<>();
         for (Write write : cluster.history().writes()) {
             keys.add(write.key());
@@ -69,13 +67,6 @@ public final class FinalReads {
                     new FinalState(key, Bucket.isLastWriteWins(key), merged.get(key), statesOfOwners, reads.get(key)));
         }
         return finalStates;
-    }
-
-    /** If the last ring change has only just restored a majority, a member confirms the time at its next poll. */
-    private void awaitClockPoll() {
-        if (cluster.serving().stream().anyMatch(process -> !process.view().isCurrent())) {
-            advance(CLOCK_POLL_NANOS);
-        }
     }
 
     /** A tiny queue would rightly refuse a read while others are in flight, or wait for their loop. */
