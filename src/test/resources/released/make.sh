@@ -410,8 +410,10 @@ await shows 1 /v1/deletes/plain waitingFor
 for i in $(seq 16); do offer 1 "ledger/unpublished-$i" '{"sum":1}'; done
 crash 1
 keep killed "$work/n1" "${directory_listing[@]}"
-if ! grep -q ' | locked ' "$out/killed.txt" && [ "${ATTEMPT:=1}" -lt 3 ]; then
-  echo "make.sh: by chance, the crash has left no lock behind; starting over" >&2
+# The crash may leave no lock behind. The node may own no item of a table, whose bucket has a new name each time.
+by_chance=(' | locked ' '^dynamodb.stock' '^dynamodb.visits')
+if ! (holds killed "${by_chance[@]}") 2>/dev/null && [ "${ATTEMPT:=1}" -lt 3 ]; then
+  echo "make.sh: by chance, the first node has no lock, or no item of a table; starting over" >&2
   crash 2
   rm -r "$work"
   ATTEMPT=$((ATTEMPT + 1)) exec "$0" "$@"
@@ -450,7 +452,7 @@ git -C "$released" archive -9 -o "$out/deployment.zip" "$commit" \
 cd /
 
 holds killed '^pending update #orders.*pending-'
-holds killed ' | locked ' '^hints for n3' '^hints for n4' '^resent/late' '^converted/late.* past='
+holds killed "${by_chance[@]}" '^hints for n3' '^hints for n4' '^resent/late' '^converted/late.* past='
 holds closed '^cluster ' '^queues/mail/301 ' '^noise/' '^format of n2'
 holds messages '^AbsenceRequest ' '^LastWords '
 holds backup '^#dynamodb.articles.* value=[^ ]'
