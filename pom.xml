@@ -44,6 +44,12 @@
     <quarkus.platform.group-id>io.quarkus.platform</quarkus.platform.group-id>
     <quarkus.platform.artifact-id>quarkus-bom</quarkus.platform.artifact-id>
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
+    <!-- Newer than the platform's, for their security fixes. Quarkus patches Netty and Vert.x for native images, so only
+         a native build shows that an update works. -->
+    <netty.version>4.1.141.Final</netty.version>
+    <vertx.version>4.5.36</vertx.version>
+    <jackson.version>2.23.0</jackson.version>
+    <bouncy-castle.version>1.87</bouncy-castle.version>
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
     <surefire-plugin.version>3.5.4</surefire-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
@@ -109,6 +115,19 @@
 
   <dependencyManagement>
     <dependencies>
+      <!-- The first BOM that names a library decides its version. -->
+      <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>org.bouncycastle</groupId><artifactId>bc-jdk18on-bom</artifactId><version>${bouncy-castle.version}</version><type>pom</type><scope>import</scope></dependency>
+      <!-- Vert.x's BOM would downgrade other libraries. -->
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-web-common</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-auth-common</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-bridge-common</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-tcp-eventbus-bridge</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-uri-template</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-codegen</artifactId><version>${vertx.version}</version></dependency>
       <dependency>
         <groupId>${quarkus.platform.group-id}</groupId>
         <artifactId>${quarkus.platform.artifact-id}</artifactId>
