@@ -79,8 +79,8 @@ public final class Simulation {
         /** Describes the findings and how to reproduce them, for a failed test. */
         public String report() {
             return "seed " + seed + " (" + scenario + ", faults " + faults + "):\n  " + String.join("\n  ", findings)
-                    + "\nTo see every event: mvn test -Dtest=SimulationTest -Dsimulation.seed=" + seed
-                    + " '-Dsimulation.scenario=" + scenario + "'";
+                    + "\nTo see every event: ./gramme seeds --replay " + seed
+                    + " --scenario '" + scenario + "'";
         }
     }
 
@@ -100,9 +100,17 @@ public final class Simulation {
     }
 
     public static Verdict run(long seed, Scenario scenario, Tampering tampering, @Nullable Consumer<String> lines) {
-        Simulation simulation = new Simulation(seed, scenario, tampering, new Trace(lines));
+        return run(new Simulation(seed, scenario, tampering, new Trace(lines)), null);
+    }
+
+    /** As {@link #run}, but skips the healing if {@code checker} has a finding by then. */
+    public static Verdict runUntilFound(long seed, Scenario scenario, Tampering tampering, Class<?> checker) {
+        return run(new Simulation(seed, scenario, tampering, new Trace(null)), checker);
+    }
+
+    private static Verdict run(Simulation simulation, @Nullable Class<?> awaited) {
         try {
-            simulation.runPhases();
+            simulation.runPhases(awaited);
         } catch (RuntimeException e) {
             String at = History.seconds(simulation.cluster.timeline().nowNanos());
             simulation.findings.addFirst("a node or the simulator failed at " + at + ": " + e + stack(e));
@@ -112,8 +120,7 @@ public final class Simulation {
         return simulation.verdict();
     }
 
-    private void runPhases() {
-
+    private void runPhases(@Nullable Class<?> awaited) {
         startCluster();
         List<StreamedBucket> streamed = StreamedBucket.setUp(cluster);
         advance(SETTLE_NANOS);
@@ -130,6 +137,9 @@ public final class Simulation {
         traffic.beginRecreatingTables();
         faultInjector.begin();
         advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
+        if (awaited != null && reportsEarly(awaited)) {
+            return;
+        }
         faultInjector.heal();
         report(ClusterConverges.class, replicaChanges.finish());
         cluster.statefulSet().ifPresent(set -> report(PodsFollowTheirSize.class, set.settleAndCheck()));
@@ -151,6 +161,15 @@ public final class Simulation {
         cluster.readability().hintsDelivered();
         traffic.checkByRequests();
         check(new FinalReads(cluster).read());
+    }
+
+    private boolean reportsEarly(Class<?> checker) {
+        List<String> found = cluster.liveCheckers().stream()
+                .filter(checker::isInstance)
+                .flatMap(live -> live.findings().stream())
+                .toList();
+        report(checker, found);
+        return !found.isEmpty();
     }
 
     /**

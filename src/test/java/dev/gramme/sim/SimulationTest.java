@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.sim.Runs.Run;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.history.StrongKeysAreLinearizable;
 import dev.gramme.sim.faults.Fault;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -25,25 +25,14 @@ class SimulationTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", 100);
     private static final long FIRST = Long.getLong("simulation.first", 1);
     private static final int MAX_REPORTED = 5;
-    private static final int RUNS_PER_PROGRESS_LINE = 100;
 
     /** {@link TombstonePurgeSimulationTest} and {@code VolumeSimulationTest} look for these where they are likely. */
     private static final Set<Enum<?>> WITH_OWN_TESTS = Set.of(
             MetricEvent.OUTDATED_ANSWER_PASSED_OVER, MetricEvent.PURGE_OVERRULED, RareCase.BACKUP_RESTORED_AFTER_PURGE);
 
-    private record Run(long seed, Scenario scenario) {}
-
     @Test
     void faults_break_no_promise_and_a_healed_cluster_converges() {
-        Long onlySeed = Long.getLong("simulation.seed");
-        if (onlySeed != null) {
-            Simulation.Verdict verdict =
-                    Simulation.run(onlySeed, scenarioOf(onlySeed), Tampering.NONE, System.out::println);
-            System.out.println(verdict.tally());
-            assertTrue(verdict.findings().isEmpty(), verdict::report);
-            return;
-        }
-        List<Simulation.Verdict> verdicts = verdicts(runs());
+        List<Simulation.Verdict> verdicts = Runs.onAllCores("runs", Share.CHOSEN.of(runs()), Run::verdict);
         Tally tally = new Tally();
         verdicts.forEach(verdict -> tally.add(verdict.tally()));
         System.out.println(tally);
@@ -56,7 +45,7 @@ class SimulationTest {
                         failures.isEmpty(),
                         () -> failures.size() + " of " + verdicts.size() + " runs broke a promise.\n"
                                 + String.join("\n", failures.subList(0, Math.min(MAX_REPORTED, failures.size())))),
-                () -> assertThat(IS_FULL_SUITE ? neverExercised(verdicts, tally) : Set.of())
+                () -> assertThat(IS_FULL_SUITE && Share.CHOSEN.isAll() ? neverExercised(verdicts, tally) : Set.of())
                         .as("change the simulator until some run exercises these")
                         .isEmpty());
     }
@@ -95,23 +84,5 @@ class SimulationTest {
             }
         }
         return missing;
-    }
-
-    /** The runs share nothing, so all cores work on them. Many take hours, so failures are printed at once. */
-    private static List<Simulation.Verdict> verdicts(List<Run> runs) {
-        AtomicInteger ended = new AtomicInteger();
-        return runs.parallelStream()
-                .map(run -> {
-                    Simulation.Verdict verdict = Simulation.run(run.seed(), run.scenario(), Tampering.NONE, null);
-                    if (!verdict.findings().isEmpty()) {
-                        System.out.println(verdict.report());
-                    }
-                    int count = ended.incrementAndGet();
-                    if (count % RUNS_PER_PROGRESS_LINE == 0) {
-                        System.out.println(count + " of " + runs.size() + " runs have ended");
-                    }
-                    return verdict;
-                })
-                .toList();
     }
 }

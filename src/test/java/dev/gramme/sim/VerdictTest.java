@@ -17,6 +17,6 @@ class VerdictTest {
 
         String report = verdict.report();
 
-        assertTrue(report.contains("-Dsimulation.seed=59 '-Dsimulation.scenario=full disks'"), report);
+        assertTrue(report.contains("--replay 59 --scenario 'full disks'"), report);
     }
 }

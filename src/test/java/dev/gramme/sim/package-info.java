@@ -17,11 +17,11 @@
  *
  * <h2>Running seeds and reading one</h2>
  *
- * <p>{@code SimulationTest} runs every named scenario, and seeds 1 to 100. {@code simulation.first} and
- * {@code simulation.seeds} choose others. A failed test lists the findings of each seed, and the command that prints
+ * <p>{@code SimulationTest} runs every named scenario, and seeds 1 to 100. {@link dev.gramme.sim.Campaign}
+ * runs others. A failed test lists the findings of each seed, and the command that prints
  * every event of that run:
  *
- * <pre>mvn test -Dtest=SimulationTest -Dsimulation.seed=59 '-Dsimulation.scenario=full disks'</pre>
+ * <pre>./gramme seeds --replay 59 --scenario 'full disks'</pre>
  *
  * <p>Without a scenario, {@link Swarm} draws one from the seed. Its name lists the features and faults that were added,
  * as in {@code crashes + STRONG_KEYS + WRONG_CLOCK}, so leaving some out narrows a finding down.

@@ -2,25 +2,26 @@ package dev.gramme.sim.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gramme.sim.Runs;
+import dev.gramme.sim.Share;
 import dev.gramme.sim.Simulation;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.TestFactory;
 
 /** Checks the checkers: each mutant must make its checker report a finding. */
 @Tag("slow")
 class MutantsTest {
-    private static final int MAX_SEEDS = 200;
+    private static final int MAX_SEEDS = Integer.getInteger("mutants.seeds", 200);
 
     /**
      * Seeds at which mutants were noticed that the first seeds miss, or only notice after a long run. The search begins
-     * there to save time. A change of the simulator may outdate them, and the search then goes through all seeds.
+     * there to save time. A change of the simulator may outdate them, and the search then goes on from there.
      */
     private static final Map<Mutant, Long> LIKELY_SEEDS = Map.ofEntries(
             Map.entry(Mutant.BACKS_UP_ONE_PAGE_OF_HINTS, 3L),
@@ -81,19 +82,20 @@ class MutantsTest {
             Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L),
             Map.entry(Mutant.RESTORES_AS_NEW_WRITES, 6L));
 
-    /** The reason why a mutant was not noticed; empty if it was. */
-    private static final Map<Mutant, String> FAILURES = new ConcurrentHashMap<>();
-
-    /** The mutants share nothing, so all cores work on them. */
-    @BeforeAll
-    static void run_all_mutants() {
-        Arrays.stream(Mutant.values()).parallel().forEach(mutant -> FAILURES.put(mutant, failure(mutant)));
+    @TestFactory
+    Stream<DynamicTest> the_checker_notices_the_broken_rule() {
+        return Runs.onAllCores("mutants", chosen(), mutant -> {
+                    String failure = failure(mutant);
+                    return DynamicTest.dynamicTest(mutant.name(), () -> assertEquals("", failure));
+                })
+                .stream();
     }
 
-    @ParameterizedTest
-    @EnumSource(Mutant.class)
-    void the_checker_notices_the_broken_rule(Mutant mutant) {
-        assertEquals("", FAILURES.get(mutant));
+    private static List<Mutant> chosen() {
+        String names = System.getProperty("mutants");
+        return names == null
+                ? Share.CHOSEN.of(List.of(Mutant.values()))
+                : Stream.of(names.split(",")).map(Mutant::valueOf).toList();
     }
 
     private static String failure(Mutant mutant) {
@@ -101,10 +103,11 @@ class MutantsTest {
         Set<String> others = new LinkedHashSet<>();
         long likely = LIKELY_SEEDS.getOrDefault(mutant, 1L);
         for (long tried = 0; tried < MAX_SEEDS; tried++) {
-            long seed = 1 + (likely - 1 + tried) % MAX_SEEDS;
-            Simulation.Verdict verdict = Simulation.run(seed, mutant.scenario(), mutant.tampering(), null);
+            long seed = likely + tried;
+            Simulation.Verdict verdict =
+                    Simulation.runUntilFound(seed, mutant.scenario(), mutant.tampering(), mutant.checker());
             if (verdict.findings().stream().anyMatch(finding -> finding.startsWith(checker + ":"))) {
-                if (tried > 1) {
+                if (tried > 0) {
                     System.out.println(mutant + " was only noticed at seed " + seed + ": put that into LIKELY_SEEDS");
                 }
                 return "";
