@@ -10,7 +10,7 @@ export interface BucketProperties {
   consistency?: "eventual" | "strong";
   conflictPolicy?: "siblings" | "last-write-wins" | "merge" | "strong";
   resolve?: "siblings" | "latest";
-  quorum?: "sloppy" | "local";
+  quorum?: "sloppy" | "strict" | "local";
   r?: number;
   w?: number;
   ttlSeconds?: number;

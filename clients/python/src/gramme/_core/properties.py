@@ -17,7 +17,7 @@ class BucketProperties(TypedDict, total=False):
     consistency: Literal["eventual", "strong"]
     conflict_policy: Literal["siblings", "last-write-wins", "merge", "strong"]
     resolve: Literal["siblings", "latest"]
-    quorum: Literal["sloppy", "local"]
+    quorum: Literal["sloppy", "strict", "local"]
     r: int
     w: int
     ttl_seconds: int

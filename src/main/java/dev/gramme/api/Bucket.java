@@ -49,8 +49,10 @@ public record Bucket(
         List<String> chosenQuorums,
 
         @Schema(
-                enumeration = {"sloppy", "local"},
-                description = "The quorum type of requests that do not set quorum, r or w. Absent if it is sloppy.")
+                enumeration = {"sloppy", "strict", "local"},
+                description =
+                        "The quorum type of requests that do not set quorum. A request with r or w is never local."
+                                + " Absent if it is sloppy.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable
         String quorum,

@@ -32,7 +32,8 @@ public record BucketChange(
         @Schema(minimum = "0", description = "0 resets it to the default.") @Nullable
         Integer w,
 
-        @Schema(enumeration = {"sloppy", "local"}) @Nullable String quorum,
+        @Schema(enumeration = {"sloppy", "strict", "local"}) @Nullable
+        String quorum,
 
         @Schema(minimum = "0", maximum = "315360000") @Nullable
         Integer ttlSeconds,

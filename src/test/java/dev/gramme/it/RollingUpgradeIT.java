@@ -44,6 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("native-in-ci")
 class RollingUpgradeIT {
     private static final int REQUESTS_PER_STEP = 100;
+    private static final Release OLDEST_WITH_SAME_FILES = Release.V0_7;
     private static final String LATEST = "latest";
     private static final String DOES_NOT_MERGE = "does not support conflictPolicy merge";
     /** The exit status of a node that the cluster refuses. */
@@ -88,7 +89,8 @@ class RollingUpgradeIT {
                     upgrade(cluster, node);
                 }
                 if (node.id().equals("n1")) {
-                    goBack(cluster, node, released);
+                    assertStrictBucketsAreRefused(node);
+                    goBack(cluster, node, released, release);
                     upgrade(cluster, node);
                     if (!hasEveryKind) {
                         assertDocumentsAreRefused(node);
@@ -112,6 +114,19 @@ class RollingUpgradeIT {
             ReadBack.everywhere(cluster.nodes(), acknowledged, "?r=2");
             if (!hasEveryKind) {
                 assertReleasedVersionStaysOutOnceDocumentsAreMerged(cluster, released);
+            } else if (release.compareTo(OLDEST_WITH_SAME_FILES) >= 0) {
+                TestNode last = cluster.node(3);
+                for (String quorum : List.of("strict", "sloppy")) {
+                    ok(setQuorum(last, quorum));
+                    cluster.nodes()
+                            .forEach(node -> await().atMost(Duration.ofMinutes(1))
+                                    .until(() -> node.get("/v1/buckets/" + LATEST)
+                                                    .body()
+                                                    .contains("strict")
+                                            == quorum.equals("strict")));
+                }
+                goBack(cluster, last, released, release);
+                assertOneWriteWins(cluster, "/v1/kv/" + LATEST + "/after-going-back");
             }
         }
     }
@@ -143,11 +158,15 @@ class RollingUpgradeIT {
     }
 
     /** Goes back to the released version, as the manual says. */
-    private static void goBack(TestCluster cluster, TestNode node, Program.Build released) throws InterruptedException {
+    private static void goBack(TestCluster cluster, TestNode node, Program.Build released, Release release)
+            throws InterruptedException {
         Draining.of(cluster, node);
-        node.wipe();
+        if (release.compareTo(OLDEST_WITH_SAME_FILES) < 0) {
+            node.wipe();
+        }
         node.upgradeTo(released).start().awaitReady();
         cluster.remember(node);
+        Members.awaitAllUp(cluster);
         Members.awaitComplete(cluster);
     }
 
@@ -175,6 +194,14 @@ class RollingUpgradeIT {
     private static HttpResponse<String> setPolicy(TestNode node, String bucket, String policy) {
         return node.put(
                 "/v1/buckets/" + bucket, "{\"conflictPolicy\":\"" + policy + "\"}", "Content-Type", "application/json");
+    }
+
+    private static HttpResponse<String> setQuorum(TestNode node, String quorum) {
+        return node.put("/v1/buckets/" + LATEST, "{\"quorum\":\"" + quorum + "\"}", "Content-Type", "application/json");
+    }
+
+    private static void assertStrictBucketsAreRefused(TestNode node) {
+        assertThat(setQuorum(node, "strict").body()).contains("does not support quorum strict");
     }
 
     private static void assertDocumentsAreRefused(TestNode node) {

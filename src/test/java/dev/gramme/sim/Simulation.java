@@ -222,6 +222,7 @@ public final class Simulation {
                             BucketProperties.builder(bucket)
                                     .policy(policy)
                                     .quorums(quorum, quorum)
+                                    .quorum(cluster.quorums().drawFor(policy))
                                     .build()));
         }
     }

@@ -71,8 +71,8 @@ public final class SetBucketCommand extends ClientCommand {
     @Option(
             names = "--quorum",
             paramLabel = "KIND",
-            description =
-                    "Default quorum type: sloppy, or local (a majority of the owners in the contacted node's site).")
+            description = "Default quorum type: sloppy, strict (only owners count), or local (a majority of the owners"
+                    + " in the contacted node's site).")
     private @Nullable String quorum;
 
     @Option(

@@ -180,7 +180,7 @@ public final class ExportCommand extends ClientCommand {
                 throw new IOException(e.getMessage() + incomplete(out), e);
             }
         }
-        String query = "?values=true&prefix=" + RestPaths.encode(wanted) + (sloppy ? "" : "&quorum=strict");
+        String query = "?values=true&prefix=" + RestPaths.encode(wanted) + "&quorum=" + (sloppy ? "sloppy" : "strict");
         String failure = new Export(from, query, restClient, lines).run(show);
         if (failure != null) {
             throw new IOException(failure + incomplete(out));

@@ -26,7 +26,7 @@ public final class RequestOptionsParser {
 
     /**
      * @param query as in the request line, not decoded; null if there is none
-     * @param bucket the properties of the request's bucket, which may ask for a local quorum
+     * @param bucket the properties of the request's bucket, which has the default quorum
      * @param preferred the node to ask first, passed on in the options
      * @throws ProblemException if a parameter is unknown, repeated or out of range
      */
@@ -67,7 +67,7 @@ public final class RequestOptionsParser {
     /** @param hasNumbers whether the request sets R or W, which no local quorum has */
     private static Quorum quorum(@Nullable String text, boolean hasNumbers, BucketProperties bucket) {
         Quorum quorum = switch (text) {
-            case null -> bucket.isLocal() && !hasNumbers ? Quorum.LOCAL : Quorum.SLOPPY;
+            case null -> Quorum.defaultIn(bucket, hasNumbers);
             case "sloppy" -> Quorum.SLOPPY;
             case "strict" -> Quorum.STRICT;
             case "local" -> Quorum.LOCAL;

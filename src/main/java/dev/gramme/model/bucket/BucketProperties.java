@@ -147,6 +147,19 @@ public record BucketProperties(
         return policy == ConflictPolicy.STRONG || table != null;
     }
 
+    /** Returns {@link BucketProperty#QUORUM}. */
+    public BucketQuorum quorum() {
+        if (isLocal) {
+            return BucketQuorum.LOCAL;
+        }
+        for (TaggedValue value : tagged) {
+            if (value.tag() == BucketProperty.STRICT_TAG && value.time() == timeOf(BucketProperty.QUORUM)) {
+                return BucketQuorum.STRICT;
+            }
+        }
+        return BucketQuorum.SLOPPY;
+    }
+
     public BucketProperties withRecords() {
         return toBuilder().hasRecords(true).build();
     }
@@ -159,8 +172,8 @@ public record BucketProperties(
         return toBuilder().table(other).build();
     }
 
-    public BucketProperties withLocal(boolean whether) {
-        return toBuilder().isLocal(whether).build();
+    public BucketProperties withQuorum(BucketQuorum other) {
+        return toBuilder().quorum(other).build();
     }
 
     public BucketProperties withStream(@Nullable ChangeStream other) {
@@ -220,6 +233,7 @@ public record BucketProperties(
                 .time(changed)
                 .times(List.of())
                 .tagged(tagged.stream().map(value -> value.at(changed)).toList())
+                .quorum(quorum())
                 .build();
     }
 
@@ -357,6 +371,7 @@ public record BucketProperties(
         return combined.table(source.apply(BucketProperty.INDEXES).table)
                 .endedStreams(EndedStream.merge(endedStreams, alsoEnded, changed))
                 .time(changed)
-                .times(combinedTimes);
+                .times(combinedTimes)
+                .tagged(tagged);
     }
 }

@@ -16,6 +16,7 @@ public final class BucketPropertiesBuilder {
     private Indexes indexes = Indexes.NONE;
     private @Nullable TableDefinition table;
     private boolean isLocal;
+    private boolean needsStrictTag;
     private @Nullable ChangeStream stream;
     private List<EndedStream> endedStreams = List.of();
     private long time;
@@ -75,6 +76,12 @@ public final class BucketPropertiesBuilder {
         return this;
     }
 
+    public BucketPropertiesBuilder quorum(BucketQuorum quorum) {
+        needsStrictTag = quorum == BucketQuorum.STRICT;
+        tagged = taggedWithout(BucketProperty.STRICT_TAG);
+        return isLocal(quorum == BucketQuorum.LOCAL);
+    }
+
     public BucketPropertiesBuilder stream(@Nullable ChangeStream stream) {
         this.stream = stream;
         return this;
@@ -102,12 +109,22 @@ public final class BucketPropertiesBuilder {
 
     /** Replaces any value with the same tag. */
     void put(TaggedValue value) {
-        List<TaggedValue> others =
-                tagged.stream().filter(each -> each.tag() != value.tag()).toList();
-        tagged = TaggedValue.merge(others, List.of(value));
+        tagged = TaggedValue.merge(taggedWithout(value.tag()), List.of(value));
+    }
+
+    private List<TaggedValue> taggedWithout(int tag) {
+        return tagged.stream().filter(each -> each.tag() != tag).toList();
     }
 
     public BucketProperties build() {
+        if (needsStrictTag) {
+            put(new TaggedValue(
+                    BucketProperty.STRICT_TAG, assemble().timeOf(BucketProperty.QUORUM), BucketQuorum.STRICT.text()));
+        }
+        return assemble();
+    }
+
+    private BucketProperties assemble() {
         return new BucketProperties(
                 bucket,
                 policy,

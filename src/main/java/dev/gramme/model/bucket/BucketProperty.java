@@ -82,12 +82,19 @@ public record BucketProperty<T>(
             Restore.ADD,
             new Fixed<>(5, Merge.LATER_WINS, BucketProperties::indexes, BucketPropertiesBuilder::indexes));
 
-    public static final BucketProperty<Boolean> QUORUM = new BucketProperty<>(
+    /** Its slot holds only whether it is local, so it also uses the tag {@link #STRICT_TAG}. */
+    public static final BucketProperty<BucketQuorum> QUORUM = new BucketProperty<>(
             "quorum",
-            PropertyType.Choice.either("sloppy", "local"),
-            false,
+            new PropertyType.Choice<>(List.of(BucketQuorum.values()), BucketQuorum::text),
+            BucketQuorum.SLOPPY,
             Restore.REPLACE_DEFAULT,
-            new Fixed<>(6, Merge.LATER_WINS, BucketProperties::isLocal, BucketPropertiesBuilder::isLocal));
+            new Fixed<>(6, Merge.LATER_WINS, BucketProperties::quorum, BucketPropertiesBuilder::quorum));
+
+    /**
+     * Holds the time at which {@link #QUORUM} was last set to strict. Any later setting overrides it, even one by a
+     * version that does not know this tag.
+     */
+    public static final int STRICT_TAG = 8;
 
     public static final BucketProperty<Optional<ChangeStream>> CHANGES = new BucketProperty<>(
             "changes",

@@ -1,5 +1,6 @@
 package dev.gramme.model.request;
 
+import dev.gramme.model.bucket.BucketProperties;
 import java.util.Locale;
 
 /** The nodes whose answers count for a request. The order of the constants is part of the wire format. */
@@ -13,6 +14,19 @@ public enum Quorum {
      * since message format 14.
      */
     LOCAL;
+
+    /**
+     * Returns the quorum of a request that chooses none.
+     *
+     * @param hasNumbers whether the request sets R or W, which no local quorum has
+     */
+    public static Quorum defaultIn(BucketProperties bucket, boolean hasNumbers) {
+        return switch (bucket.quorum()) {
+            case SLOPPY -> SLOPPY;
+            case STRICT -> STRICT;
+            case LOCAL -> hasNumbers ? SLOPPY : LOCAL;
+        };
+    }
 
     /** Whether only owners count. */
     public boolean isStrict() {

@@ -216,5 +216,8 @@ public final class Formats {
     /** The error on which a node stops. */
     public static final int LAST_WORDS = 17;
 
+    /** No new message: such members obey a bucket's strict quorum, which older versions store but ignore. */
+    public static final int STRICT_BUCKETS = 18;
+
     private Formats() {}
 }

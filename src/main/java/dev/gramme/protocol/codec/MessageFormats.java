@@ -4,6 +4,7 @@ import static dev.gramme.protocol.codec.Formats.FIRST;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.bucket.PropertySlot;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
@@ -295,7 +296,11 @@ final class MessageFormats {
         return format;
     }
 
+    /** Any version that knows tags can store all of them, and refuses a catalogue that names a newer format. */
     static int ofBucket(BucketProperties bucket) {
+        if (!bucket.tagged().isEmpty()) {
+            return Formats.TAGGED_PROPERTIES;
+        }
         return max(
                 max(requiredBy(bucket), when(!bucket.times().isEmpty(), Formats.CATALOGUES)),
                 when(bucket.resolvesToLatest(), Formats.RESOLVING),
@@ -306,7 +311,9 @@ final class MessageFormats {
     static int requiredBy(BucketProperties bucket) {
         if (!bucket.tagged().isEmpty()) {
             PropertySlot.Tagged<?> newest = bucket.newestTagged();
-            return newest == null ? Formats.TAGGED_PROPERTIES : newest.format();
+            return max(
+                    newest == null ? Formats.TAGGED_PROPERTIES : newest.format(),
+                    when(bucket.quorum() == BucketQuorum.STRICT, Formats.STRICT_BUCKETS));
         }
         if (bucket.indexes().isAnyComposite()) {
             return Formats.COMPOSITE_INDEXES;

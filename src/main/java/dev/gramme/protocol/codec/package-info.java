@@ -79,6 +79,7 @@
  *   <li><b>Format 16</b> adds the questions by which a node gets a second witness: about provenance, disk marks,
  *       clocks, missed purges, and other owners' copies. Older members are not asked. To them, an owner that has lost
  *       data is only incomplete. A bucket may end with tagged properties.
+ *   <li>For the later formats, see {@link Formats}.
  * </ul>
  */
 @NullMarked

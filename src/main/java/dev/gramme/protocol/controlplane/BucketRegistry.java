@@ -2,6 +2,7 @@ package dev.gramme.protocol.controlplane;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
@@ -152,7 +153,9 @@ final class BucketRegistry {
         }
         if (objection.isEmpty()) {
             // A member that can't decode these properties could not decode the message around them either.
-            int format = MessageCodec.formatOf(new Message.CataloguePage(List.of(next.at(time))));
+            int format = Math.max(
+                    MessageCodec.formatFor(next),
+                    MessageCodec.formatOf(new Message.CataloguePage(List.of(next.at(time)))));
             objection = MemberDescriptor.objectionTo(newestProperty(next), format, members.values());
         }
         if (objection.isEmpty() && changesPolicy && present.policy() == ConflictPolicy.STRONG) {
@@ -225,8 +228,13 @@ final class BucketRegistry {
 
     /** Names the feature of the bucket that needs the newest version, for error messages. */
     private static String newestProperty(BucketProperties asked) {
-        if (asked.newestTagged() instanceof PropertySlot.Tagged<?> newest) {
-            return newest.name();
+        if (asked.quorum() == BucketQuorum.STRICT) {
+            return "quorum strict";
+        }
+        if (!asked.tagged().isEmpty()) {
+            return asked.newestTagged() instanceof PropertySlot.Tagged<?> newest
+                    ? newest.name()
+                    : "the properties of newer versions";
         }
         if (asked.indexes().isAnyComposite()) {
             return "index keys of several attributes";

@@ -53,7 +53,7 @@ final class QuorumWarnings {
         }
         int majority = Ring.majorityOf(replicas);
         int strictSum = chosen.getOrDefault("r", majority) + chosen.getOrDefault("w", majority);
-        if (bucket.r() + bucket.w() > bucket.n() && strictSum <= replicas && bucket.quorum() == null) {
+        if (bucket.r() + bucket.w() > bucket.n() && strictSum <= replicas && !"local".equals(bucket.quorum())) {
             reasons.add("Strict reads may now miss writes, because r + w no longer exceeds N");
         }
         if (reasons.isEmpty()) {

@@ -8,7 +8,11 @@ import { KINDS, setProperties } from './properties.js';
 
 const POLICIES = ['siblings', 'last-write-wins', 'merge'].map((kind) => [kind, KINDS[kind].name]);
 const RESOLVE = { siblings: 'All siblings', latest: 'Only the latest one' };
-const QUORUMS = { sloppy: 'Sloppy: any R or W replicas', local: "Local: a majority in the client's site" };
+const QUORUMS = {
+  sloppy: 'Sloppy: any R or W replicas',
+  strict: "Strict: R or W of the key's owners",
+  local: "Local: a majority in the client's site",
+};
 const STREAMS = { none: 'Off', keys: 'Changed keys with their current values' };
 const HISTORY = { history: 'Every change with its old and new value' };
 const NUMBERS = ['r', 'w', 'ttlSeconds'];
@@ -36,7 +40,7 @@ export function showSettings(page, properties, chosen = {}) {
     input(label, name, {
       type: 'number',
       value: saved[name] || '',
-      placeholder: `Default (${defaultQuorum(n)})`,
+      placeholder: `Default (${quorum === 'strict' ? Math.floor(n / 2) + 1 : defaultQuorum(n)})`,
       min: 1,
       max: n,
     });

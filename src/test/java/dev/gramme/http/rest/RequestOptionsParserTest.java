@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.http.ProblemException;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.runtime.beans.QuorumLimit;
@@ -22,7 +23,7 @@ class RequestOptionsParserTest {
     @Test
     void the_default_of_a_bucket_holds_unless_the_request_chooses_a_quorum_or_numbers() {
         assertThat(Stream.of("", "timeout=9", "w=4", "quorum=sloppy", "quorum=strict")
-                        .map(query -> quorum(query, PLAIN.withLocal(true))))
+                        .map(query -> quorum(query, PLAIN.withQuorum(BucketQuorum.LOCAL))))
                 .containsExactly(Quorum.LOCAL, Quorum.LOCAL, Quorum.SLOPPY, Quorum.SLOPPY, Quorum.STRICT);
         assertThat(quorum("", PLAIN)).isEqualTo(Quorum.SLOPPY);
     }
@@ -41,5 +42,12 @@ class RequestOptionsParserTest {
                                 .quorums(4, 4)
                                 .build()))
                 .isEqualTo(Quorum.STRICT);
+    }
+
+    @Test
+    void a_strict_bucket_stays_strict_for_requests_with_numbers() {
+        assertThat(Stream.of("", "r=1", "w=4", "quorum=sloppy", "quorum=local")
+                        .map(query -> quorum(query, PLAIN.withQuorum(BucketQuorum.STRICT))))
+                .containsExactly(Quorum.STRICT, Quorum.STRICT, Quorum.STRICT, Quorum.SLOPPY, Quorum.LOCAL);
     }
 }

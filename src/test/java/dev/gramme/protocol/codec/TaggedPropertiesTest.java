@@ -80,7 +80,7 @@ class TaggedPropertiesTest {
 
     @Test
     void every_declaration_is_listed_and_has_a_tag_of_its_own() throws IllegalAccessException {
-        List<Integer> tags = new ArrayList<>();
+        List<Integer> tags = new ArrayList<>(List.of(BucketProperty.STRICT_TAG));
         for (Field field : BucketProperty.class.getFields()) {
             if (field.get(null) instanceof BucketProperty<?> property) {
                 assertThat(BucketProperty.ALL).containsOnlyOnce(property);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
@@ -224,6 +225,21 @@ class BucketConvergenceTest {
         assertEquals(5, first.snapshot().members().size());
         assertEquals(List.of(), refusals(first, sync(member(MessageCodec.FORMAT))));
         assertEquals(6, first.snapshot().members().size());
+    }
+
+    @Test
+    void a_member_that_would_ignore_a_strict_quorum_is_excluded_only_while_it_is_set() {
+        BucketRegistry registry = new BucketRegistry(() -> 3, new TreeMap<>());
+        BucketProperties strict = MERGING.withQuorum(BucketQuorum.STRICT);
+        List<ControlEffect> effects = new ArrayList<>();
+        assertFalse(set(registry, strict, List.of(member(17), member(18)), effects));
+        assertTrue(((ControlEffect.BucketSet) effects.getFirst()).error().contains("does not support quorum strict"));
+
+        assertTrue(set(registry, strict, List.of(member(18)), effects));
+        assertTrue(registry.objectionTo(member(17)).isPresent());
+
+        assertTrue(set(registry, MERGING, List.of(member(18)), effects));
+        assertTrue(registry.objectionTo(member(17)).isEmpty());
     }
 
     @Test

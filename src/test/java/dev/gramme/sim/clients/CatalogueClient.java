@@ -2,6 +2,7 @@ package dev.gramme.sim.clients;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
@@ -9,6 +10,7 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
@@ -87,8 +89,12 @@ public final class CatalogueClient {
     /** As in a REST request, the other properties are those that the node knows. */
     private void setProperty(NodeProcess process, String bucket) {
         BucketProperties known = catalogueOf(process).getOrDefault(bucket, defaults(bucket));
-        BucketProperty<?> named = random.pick(
-                List.of(BucketProperty.POLICY, BucketProperty.R, BucketProperty.TTL, BucketProperty.INDEXES));
+        BucketProperty<?> named = random.pick(List.of(
+                BucketProperty.POLICY,
+                BucketProperty.R,
+                BucketProperty.TTL,
+                BucketProperty.INDEXES,
+                BucketProperty.QUORUM));
         List<Index> indexes = List.of(Index.of("by" + random.below(3), List.of("/city")));
         BucketProperties asked = BucketProperties.builder(bucket)
                 .policy(
@@ -101,6 +107,7 @@ public final class CatalogueClient {
                                 : known.r(),
                         known.w())
                 .ttlSeconds(named.equals(BucketProperty.TTL) ? ++changes : known.ttlSeconds())
+                .quorum(named.equals(BucketProperty.QUORUM) ? pickQuorum() : known.quorum())
                 .build()
                 .with(named.equals(BucketProperty.INDEXES) ? Indexes.of(indexes) : known.indexes());
         process.changeBuckets(request -> new ControlEvent.SetBucket(request, asked, Set.of(named)), answer -> {
@@ -112,6 +119,12 @@ public final class CatalogueClient {
                         cluster.timeline().nowNanos());
             }
         });
+    }
+
+    private BucketQuorum pickQuorum() {
+        return cluster.olderVersions().allUnderstand(Formats.STRICT_BUCKETS) && random.chance(0.5)
+                ? BucketQuorum.STRICT
+                : random.pick(List.of(BucketQuorum.SLOPPY, BucketQuorum.LOCAL));
     }
 
     private void changeTable(NodeProcess process, String table) {

@@ -124,7 +124,7 @@ public final class Client {
             begin();
             return;
         }
-        requests.get(process, key, options(CausalPast.NOTHING), outcome -> {
+        requests.get(process, key, options(process, key, CausalPast.NOTHING), outcome -> {
             if (outcome instanceof GetOutcome.Read read) {
                 CausalPast past = cluster.history().pastOf(read.versions(), read.fastest());
                 remember(key, past);
@@ -164,7 +164,7 @@ public final class Client {
             begin();
             return;
         }
-        requests.put(process, write, options(write.seen()), outcome -> {
+        requests.put(process, write, options(process, write.key(), write.seen()), outcome -> {
             if (outcome instanceof PutOutcome.Written written && !lostAnswerRandom.chance(LOST_ANSWER_SHARE)) {
                 remember(write, written);
                 begin();
@@ -206,8 +206,9 @@ public final class Client {
         }
     }
 
-    private RequestOptions options(CausalPast past) {
-        return cluster.sites().adapted(optionsInOneSite(past), isLocal);
+    private RequestOptions options(NodeProcess process, Key key, CausalPast past) {
+        return cluster.sites()
+                .adapted(cluster.quorums().inBucket(key, process.node(), optionsInOneSite(past)), isLocal);
     }
 
     private RequestOptions optionsInOneSite(CausalPast past) {

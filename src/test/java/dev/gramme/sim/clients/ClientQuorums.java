@@ -1,13 +1,17 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Bucket;
@@ -26,6 +30,22 @@ public record ClientQuorums(SimCluster cluster) {
     /** Returns the R and W with which buckets are set up. */
     public int ofBuckets() {
         return areNumbers() ? cluster.bucketQuorum() : BucketProperties.DEFAULT_QUORUM;
+    }
+
+    /** Draws the quorum type with which a bucket is set up. */
+    public BucketQuorum drawFor(ConflictPolicy policy) {
+        return policy == ConflictPolicy.LAST_WRITE_WINS
+                        && cluster.olderVersions().allUnderstand(Formats.STRICT_BUCKETS)
+                        && cluster.random().fork("bucket quorum").chance(0.15)
+                ? BucketQuorum.STRICT
+                : BucketQuorum.SLOPPY;
+    }
+
+    /** Gives a request that has chosen no stricter quorum that of its bucket, as the asked node knows it. */
+    RequestOptions inBucket(Key key, NodeId asked, RequestOptions options) {
+        return !options.strict() && cluster.node(asked).buckets().get(key.bucket()) instanceof BucketProperties bucket
+                ? options.withQuorum(Quorum.defaultIn(bucket, options.r() + options.w() > 0))
+                : options;
     }
 
     public PutCommand sent(PutCommand put) {

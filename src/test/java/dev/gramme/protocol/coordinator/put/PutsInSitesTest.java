@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
@@ -74,7 +75,7 @@ class PutsInSitesTest {
                 topology, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), true, sites);
         BucketProperties bucket = BucketProperties.defaults("b", owners.size());
 
-        assertThat(bucket.withLocal(true).leastCopies(view)).isEqualTo(copies);
+        assertThat(bucket.withQuorum(BucketQuorum.LOCAL).leastCopies(view)).isEqualTo(copies);
         assertThat(bucket.leastCopies(view)).isEqualTo(bucket.w());
     }
 
