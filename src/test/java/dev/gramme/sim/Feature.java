@@ -8,6 +8,10 @@ public enum Feature {
     SLOW_READS,
     /** Timers fire up to 20 ms late, as on a busy host. */
     LATE_TIMERS,
+    /** After a tick without effects, a data loop sleeps for 30 ms or until its next event. This saves CPU time. */
+    RARE_TICKS,
+    /** The ring has 16 partitions, unless the cluster is wide. This saves CPU time. */
+    FEW_PARTITIONS,
     /** Queues are so short that nodes refuse requests as overloaded. */
     TINY_QUEUES,
     /** Keys forget their writes within a run. */

@@ -49,8 +49,9 @@ public final class NodePool {
                 founders.add(claim.id());
             }
         }
+        boolean hasFewPartitions = scenario.has(Feature.FEW_PARTITIONS) || scenario.changesReplicas();
         this.founding = Claim.first(
-                isWide() ? WIDE_PARTITIONS : shape.chance(0.5) || scenario.changesReplicas() ? 16 : 64,
+                isWide() ? WIDE_PARTITIONS : shape.chance(0.5) || hasFewPartitions ? 16 : 64,
                 scenario.changesReplicas() ? 1 : scenario.replicas(),
                 claims);
         claims.forEach(claim -> all.put(claim.id(), new SimNode(cluster, claim)));

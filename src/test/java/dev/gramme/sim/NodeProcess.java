@@ -93,6 +93,7 @@ public final class NodeProcess {
     /** Time between the scrubs of two partitions. */
     private static final long SCRUB_NANOS = 100 * Timeline.MILLI;
 
+    private static final long RARE_TICK_NANOS = 30 * Timeline.MILLI;
     private static final long SEEDS_NANOS = 5 * Timeline.SECOND;
 
     private final SimNode node;
@@ -492,10 +493,14 @@ public final class NodeProcess {
 
     /** Schedules a plane's next tick for the time that the plane asks for, as in production. */
     private void tickWhenDue(int loop) {
+        tickWhenDue(loop, 0);
+    }
+
+    private void tickWhenDue(int loop, long minDelayNanos) {
         long nowNanos = node.now().nanos();
         long dueNanos =
                 loop == CONTROL ? control.dueNanos(nowNanos) : planes.get(loop).dueNanos(nowNanos);
-        tickAfter(loop, Math.max(0, dueNanos - nowNanos));
+        tickAfter(loop, Math.max(minDelayNanos, dueNanos - nowNanos));
     }
 
     private void tickAfter(int loop, long delayNanos) {
@@ -621,7 +626,8 @@ public final class NodeProcess {
                 effectRunner.run(loop, effect);
             }
         }
-        tickWhenDue(loop);
+        boolean wasIdle = event instanceof DataEvent.Tick && effects.isEmpty();
+        tickWhenDue(loop, wasIdle && cluster.scenario().has(Feature.RARE_TICKS) ? RARE_TICK_NANOS : 0);
     }
 
     /** Records what the node itself did, before a mutant changes it. */

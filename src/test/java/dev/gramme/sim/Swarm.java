@@ -113,6 +113,7 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, SHORT_MEMORIES, SMALL_PAGES -> 0.4;
             case LATE_TIMERS -> 0.6;
+            case RARE_TICKS, FEW_PARTITIONS -> 0.8;
             case TINY_QUEUES -> 0.04;
             default -> usual;
         };
@@ -178,6 +179,7 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, LATE_TIMERS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS ->
                 Formats.FIRST;
+            case RARE_TICKS, FEW_PARTITIONS -> Formats.FIRST;
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;
