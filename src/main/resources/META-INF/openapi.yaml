@@ -80,6 +80,7 @@ paths:
         "200":
           description: "The value, with the `Gramme-Meta-*` headers of its write."
           headers: &read-headers
+            Gramme-Unconfirmed: {$ref: "#/components/headers/unconfirmed"}
             Gramme-Context: {$ref: "#/components/headers/context"}
             ETag: {$ref: "#/components/headers/etag"}
             Last-Modified: {$ref: "#/components/headers/modified"}
@@ -93,6 +94,7 @@ paths:
         "300":
           description: The key has siblings. The response is JSON, or multipart/mixed if `Accept` names it.
           headers: &siblings-headers
+            Gramme-Unconfirmed: {$ref: "#/components/headers/unconfirmed"}
             Gramme-Context: {$ref: "#/components/headers/context"}
             ETag: {$ref: "#/components/headers/etag"}
             Last-Modified: {$ref: "#/components/headers/modified"}
@@ -114,6 +116,7 @@ paths:
         "304": &not-modified
           description: "The key still has the ETag from If-None-Match."
           headers:
+            Gramme-Unconfirmed: {$ref: "#/components/headers/unconfirmed"}
             Gramme-Context: {$ref: "#/components/headers/context"}
             ETag: {$ref: "#/components/headers/etag"}
             Cache-Control: {$ref: "#/components/headers/cache"}
@@ -141,6 +144,7 @@ paths:
           description: "The same error as for GET, without a body."
           headers:
             Gramme-Context: &if-deleted {description: "Present if the key was deleted or its value has expired. Send it with the next write of this key.", schema: {type: string}}
+            Gramme-Unconfirmed: {$ref: "#/components/headers/unconfirmed"}
         "412": {description: "The same error as for GET, without a body."}
         "414": {description: "The same error as for GET, without a body."}
         "500": {description: "The same error as for GET, without a body."}
@@ -221,6 +225,7 @@ paths:
             ETag: {$ref: "#/components/headers/etag"}
             Gramme-Expires: {$ref: "#/components/headers/expires"}
             Preference-Applied: {description: "The preference that was applied.", schema: {type: string}, example: return=representation}
+            Gramme-Unconfirmed: {$ref: "#/components/headers/unconfirmed"}
           content:
             application/json: {schema: {description: "The document."}}
         "204":
@@ -422,6 +427,7 @@ paths:
           description: "The same error as for GET, without a body."
           headers:
             Gramme-Context: *if-deleted
+            Gramme-Unconfirmed: {$ref: "#/components/headers/unconfirmed"}
         "412": {description: "The same error as for GET, without a body."}
         "414": {description: "The same error as for GET, without a body."}
         "500": {description: "The same error as for GET, without a body."}
@@ -469,6 +475,7 @@ paths:
             ETag: {$ref: "#/components/headers/etag"}
             Gramme-Expires: {$ref: "#/components/headers/expires"}
             Preference-Applied: {description: "The preference that was applied.", schema: {type: string}, example: return=representation}
+            Gramme-Unconfirmed: {$ref: "#/components/headers/unconfirmed"}
           content:
             application/json: {schema: {description: "The document."}}
         "204":
@@ -1635,6 +1642,7 @@ components:
     expires: {description: "The time at which the value expires. Absent if it never does.", schema: {type: string, format: date-time}, example: "2026-11-21T19:30:00.250Z"}
     cache: {description: "A cache may store the response, but must revalidate it before each use.", required: true, schema: {type: string}, example: no-cache}
     vary: {description: "The response may depend on Accept, because siblings come in several formats.", required: true, schema: {type: string}, example: Accept}
+    unconfirmed: {description: "Present if no owner of the key has confirmed the read. The key may have values or fields that the response lacks.", schema: {type: boolean}, example: true}
     siblings: {description: "The number of siblings.", required: true, schema: {type: integer}}
   responses:
     bad: {description: "The request is not valid. The detail says why.", content: &problem {application/problem+json: {schema: {$ref: "#/components/schemas/Problem"}}}}
@@ -1682,6 +1690,7 @@ components:
         instance: {type: string, description: "The request's path."}
         hint: {type: string, description: What you can do.}
         outcome: {type: string, enum: [failed, indeterminate], description: "The outcome of a write: failed means that nothing was written, indeterminate that the write may appear later."}
+        unconfirmed: {type: boolean, description: "Present in a 404 that no owner of the key has confirmed. The key may exist."}
         operations: {type: array, items: {$ref: "#/components/schemas/OperationAnswer"}, description: "For a refused transaction: the result of each operation, with the status 424 for those that would have succeeded."}
       examples:
         - {type: "urn:gramme:problem:bad-parameter", title: A query parameter is not valid, status: 400, detail: "w must be a number from 1 to 3, not '4'", instance: /v1/kv/photos/cat, hint: "See /q/swagger-ui for the parameters of each operation and their ranges."}
@@ -1775,6 +1784,7 @@ components:
         etag: {type: string}
         lastModified: {type: string}
         expires: {type: string, format: date-time}
+        unconfirmed: {type: boolean, description: "Present if no owner of the key has confirmed the read."}
         siblingCount: {type: string, description: "Present if the key has several siblings."}
         siblings: {type: array, items: {$ref: "#/components/schemas/Sibling"}}
         contentType: {type: string}

@@ -29,6 +29,9 @@ public final class Reply {
         INDETERMINATE
     }
 
+    /** The header of an answer that rests on a read which no owner of the key has confirmed. */
+    public static final String UNCONFIRMED = "Gramme-Unconfirmed";
+
     private static final AsciiString POLICY = latin1("Content-Security-Policy");
     private static final AsciiString SANDBOX = latin1("sandbox");
     private static final AsciiString TYPE_OPTIONS = latin1("X-Content-Type-Options");
@@ -69,6 +72,11 @@ public final class Reply {
         headers.add(name);
         headers.add(value);
         return this;
+    }
+
+    /** Adds the header {@link #UNCONFIRMED} if the read was not confirmed. */
+    public Reply markUnless(boolean isConfirmed) {
+        return isConfirmed ? this : header(UNCONFIRMED, "true");
     }
 
     /** @param bytes the body; not copied */

@@ -27,7 +27,8 @@ export async function read(bucket, key, properties) {
   const policy = properties?.conflictPolicy;
   const needsCondition = policy === 'last-write-wins' || (policy === 'strong' && !versions.length);
   const context = policy === 'strong' && !versions.length ? {} : { context: answer.context };
-  return { versions, unchanged, guard: { ...context, ...(needsCondition ? unchanged : {}) } };
+  const guard = { ...context, ...(needsCondition ? unchanged : {}) };
+  return { versions, unchanged, guard, unconfirmed: answer.unconfirmed };
 }
 
 /** @param answer to a get in a batch */

@@ -28,6 +28,7 @@ import java.util.stream.IntStream;
 final class OperationBatches {
     static final int TOO_LARGE = 413;
     private static final int NOT_FOUND = 404;
+    private static final int UNAVAILABLE = 503;
     /** The largest batch that a node accepts. */
     private static final int MAX_BYTES = 16 << 20;
 
@@ -75,7 +76,15 @@ final class OperationBatches {
             return Collections.nCopies(writes.size(), refused(response));
         }
         JsonNode answers = RestClient.parse(response.body());
-        return IntStream.range(0, writes.size()).mapToObj(answers::path).toList();
+        return IntStream.range(0, writes.size())
+                .mapToObj(answers::path)
+                .map(OperationBatches::refusedUnlessConfirmed)
+                .toList();
+    }
+
+    /** An unconfirmed get can't tell which values to keep or replace, so it is repeated. */
+    private static JsonNode refusedUnlessConfirmed(JsonNode answer) {
+        return answer.has("unconfirmed") ? refused(UNAVAILABLE, "no owner of the key can be reached") : answer;
     }
 
     private List<JsonNode> sendHalves(List<EntryWrite> writes) {

@@ -55,6 +55,9 @@ public final class GetCommand extends ClientCommand {
         if (showContext) {
             response.headers().firstValue("Gramme-Context").ifPresent(c -> System.err.println("context: " + c));
         }
+        if (RestClient.isUnconfirmed(response)) {
+            System.err.println("unconfirmed: no owner of the key answered, so data may be missing; try another node");
+        }
         return switch (response.statusCode()) {
             case 200 -> {
                 if (output.isJson() && !conflicts) {

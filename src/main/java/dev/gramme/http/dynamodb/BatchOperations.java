@@ -232,7 +232,9 @@ class BatchOperations implements Operations {
             };
             keys.forEach(key -> parts.add(new Part<>(
                     0,
-                    BodyMemory.during(inFlight, memory -> items.read(stored, stored.keyOf(key), isConsistent, memory))
+                    BodyMemory.during(
+                                    inFlight,
+                                    memory -> items.read(call, stored, stored.keyOf(key), isConsistent, memory))
                             .onItemOrFailure()
                             .invoke((json, failure) -> window.ended(json == null ? 0 : json.size()))
                             .map(json -> found(call, stored, json, projection)),

@@ -221,7 +221,8 @@ public class Endpoint {
                         WITHOUT_ANSWER.contains(name)
                                 ? new byte[0]
                                 : StoredItems.bytes(answer).array(),
-                        http));
+                        http))
+                .map(reply -> reply.markUnless(call.isConfirmed()));
     }
 
     /** All retries of an SDK's call get the same key. The checksum keeps writes apart if a client reuses ids. */

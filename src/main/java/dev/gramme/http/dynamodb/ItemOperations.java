@@ -70,7 +70,7 @@ class ItemOperations implements Operations {
         StoredTable stored = read.stored();
         read.checkAgainstTable();
         call.require(Permission.READ, stored.table(), read.key());
-        return items.get(stored, stored.keyOf(read.key()), isConsistent, call.memoryForReads())
+        return items.get(call, stored, stored.keyOf(read.key()), isConsistent, call.memoryForReads())
                 .map(found -> {
                     Capacity capacity = new Capacity(stored.table(), wanted);
                     capacity.read(

@@ -44,13 +44,11 @@ class ItemStore {
     private static final int UNCOUNTED_BYTES = 64 << 10;
 
     private final RequestCoordinator coordinator;
-    private final Readings readings;
     private final RingAdmin ring;
     private final RecentEntries recentEntries;
 
     ItemStore(RequestCoordinator coordinator, RingAdmin ring) {
         this.coordinator = coordinator;
-        this.readings = new Readings(coordinator);
         this.ring = ring;
         this.recentEntries = new RecentEntries(coordinator::nanoTime);
     }
@@ -59,18 +57,19 @@ class ItemStore {
         return new TableReader(stored, ring::view, coordinator::nanoTime, recentEntries);
     }
 
-    <T> Uni<T> carryOut(Reading<T> reading) {
-        return readings.run(reading);
+    /** Marks the call's response if a read is unconfirmed. */
+    <T> Uni<T> carryOut(Reading<T> reading, Call call) {
+        return new Readings(get -> coordinator.get(get).invoke(call::noteRead), coordinator::list).run(reading);
     }
 
     /** @param memory is charged for the item, both stored and decoded */
-    Uni<Optional<Item>> get(StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
-        return carryOut(readerOf(stored).get(key, isConsistent, memory));
+    Uni<Optional<Item>> get(Call call, StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
+        return carryOut(readerOf(stored).get(key, isConsistent, memory), call);
     }
 
     /** Returns the stored JSON of an item; empty if there is none. */
-    Uni<Bytes> read(StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
-        return carryOut(readerOf(stored).read(key, isConsistent, memory));
+    Uni<Bytes> read(Call call, StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
+        return carryOut(readerOf(stored).read(key, isConsistent, memory), call);
     }
 
     /** In a cluster that spans data centres, replaces the default quorum by a majority of this data centre's owners. */

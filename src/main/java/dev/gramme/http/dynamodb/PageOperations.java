@@ -115,7 +115,7 @@ class PageOperations implements Operations {
         PageAnswer answer = new PageAnswer(call, asked, stored.table(), index);
         ItemPage page = new ItemPage(stored.table(), index, walk, asked.filter(), asked.limit(), answer);
         Uni<ObjectNode> json =
-                items.carryOut(page.read(call.memoryForReads())).map(full -> answer.json(full, isLastKey));
+                items.carryOut(page.read(call.memoryForReads()), call).map(full -> answer.json(full, isLastKey));
         return index == null ? json : whenBuilt(stored, index, json);
     }
 

@@ -426,6 +426,10 @@ public final class DocumentState {
         return new Version(version.dot(), version.time(), content, version.contiguous());
     }
 
+    DocumentView view() {
+        return document.view();
+    }
+
     /** Returns the values that a later concurrent one hides, as JSON, by the JSON Pointers of their fields. */
     public SortedMap<String, List<String>> conflicts() {
         return document.view().conflicts();

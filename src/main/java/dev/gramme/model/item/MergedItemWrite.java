@@ -92,6 +92,7 @@ public final class MergedItemWrite {
         try {
             after = write.appliedTo(before);
         } catch (Refusal refusal) {
+            refuseUnconfirmedMiss(read);
             if (!call.mayBeRetry() || refusal.kind() != Refusal.Kind.CONDITION_FAILED) {
                 throw refusal;
             }
@@ -101,10 +102,18 @@ public final class MergedItemWrite {
         }
         ItemStep done = new ItemStep.Done(ItemResult.of(write, before, after));
         if (after == null) {
+            refuseUnconfirmedMiss(read);
             return before == null && !call.mayBeRetry() ? done : store(delete, read, () -> done);
         }
         Change change = Change.patch(StoredItems.bytes(operations(before, after)));
         return store(change.asPatch(call.idempotencyKey()), read, () -> done);
+    }
+
+    /** The owners may have the item, so the SDK must try again. */
+    private static void refuseUnconfirmedMiss(GetOutcome.Read read) {
+        if (read.isUnconfirmedMiss()) {
+            throw Refusal.of(Failure.UNAVAILABLE, "No owner of the item could confirm that it is missing; try again");
+        }
     }
 
     private ItemStep store(Action action, GetOutcome.Read read, Supplier<ItemStep> then) {

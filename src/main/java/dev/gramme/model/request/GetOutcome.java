@@ -13,6 +13,9 @@ public sealed interface GetOutcome {
     /** The request's share of memory, its {@link Reservation}, has no room for the key's versions. */
     Failed NO_MEMORY = new Failed(Failure.NO_MEMORY, "other requests in flight leave no memory for this one");
 
+    /** The answer to a request that can't rely on an {@linkplain Read#isConfirmed unconfirmed} read. */
+    Failed UNCONFIRMED = new Failed(Failure.UNAVAILABLE, "no owner of the key could confirm what it holds");
+
     /**
      * The replies of R replicas, merged, and then resolved by the bucket's conflict policy.
      *
@@ -27,6 +30,8 @@ public sealed interface GetOutcome {
      * @param fence dates {@code replicaState} relative to the purges of tombstones in its partition. A write that sends
      *     the state on carries this number, and replicas that have purged since refuse it, because it could bring back
      *     a deleted value
+     * @param isConfirmed whether one complete owner, or a majority of the owners, has answered. Otherwise the key may
+     *     have values, or a document may have fields, that the read lacks, however old they are
      */
     record Read(
             VersionSet versions,
@@ -34,8 +39,20 @@ public sealed interface GetOutcome {
             @Nullable NodeId fastest,
             int replies,
             VersionSet replicaState,
-            PurgeFence fence)
+            PurgeFence fence,
+            boolean isConfirmed)
             implements GetOutcome {
+        /** A confirmed result. */
+        public Read(
+                VersionSet versions,
+                long atMillis,
+                @Nullable NodeId fastest,
+                int replies,
+                VersionSet replicaState,
+                PurgeFence fence) {
+            this(versions, atMillis, fastest, replies, replicaState, fence, true);
+        }
+
         /** The result for replicas that hold exactly what the reader sees. */
         public Read(VersionSet versions, long atMillis, @Nullable NodeId fastest, int replies) {
             this(versions, atMillis, fastest, replies, versions, PurgeFence.NONE);
@@ -53,6 +70,11 @@ public sealed interface GetOutcome {
         /** Returns what the reader sees. An empty set, or one without values, means "not found". */
         public VersionSet visible() {
             return versions.unexpired(atMillis);
+        }
+
+        /** Whether the read found no value, but no owner has confirmed that there is none. */
+        public boolean isUnconfirmedMiss() {
+            return !isConfirmed && visible().values().isEmpty();
         }
 
         /** Returns the bytes of the latest visible value; empty if there is none. */

@@ -30,8 +30,7 @@ public final class IncompleteReplicas {
     }
 
     /**
-     * Moves incomplete owners behind all other owners. They stay before nodes that own nothing of the partition: the
-     * empty answer of such a node counts, and would hide what the incomplete owners still have.
+     * Moves incomplete owners behind all other owners. They stay before nodes that own nothing of the partition.
      */
     public List<NodeId> moveBack(List<NodeId> nodes, ClusterState cluster, int partition, long nowNanos) {
         if (reportedNanos.isEmpty()) {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.deletion;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -70,6 +71,12 @@ final class DeleteJobs {
     private void read(Key key, BiConsumer<SortedMap<String, Entry>, Now> then, Consumer<GetOutcome.Failed> otherwise) {
         client.get(new GetCommand(key, options), (outcome, now) -> {
             switch (outcome) {
+                // Without the owners' records, a repeated request would begin anew, and delete later writes too.
+                case GetOutcome.Read read
+                when !read.isConfirmed() ->
+                    otherwise.accept(new GetOutcome.Failed(
+                            Failure.UNAVAILABLE,
+                            "no node that keeps the records of background deletes can be reached"));
                 case GetOutcome.Read read -> then.accept(entries(read.versions().values()), now);
                 case GetOutcome.Failed failed -> otherwise.accept(failed);
             }

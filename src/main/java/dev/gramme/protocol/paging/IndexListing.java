@@ -1,5 +1,6 @@
 package dev.gramme.protocol.paging;
 
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
@@ -196,6 +197,9 @@ public final class IndexListing {
             cut = candidate.before;
         } else if (query.isStillTrue(candidate.entry, candidate.key, read, partitions)) {
             add(new ListOutcome.Entry(candidate.key.fullName(), asked.withValues() ? read : null));
+        } else if (!read.isConfirmed()) {
+            throw new ReadFailedException(
+                    Failure.UNAVAILABLE, "no owner of a value that the index lists could be read");
         }
     }
 

@@ -91,7 +91,7 @@ final class IndexWalk implements Walk {
                 continue;
             }
             readsLeft--;
-            reads.add(charged -> items.read(item, false, charged).invoke(json -> window.ended(json.size())));
+            reads.add(charged -> items.readIndexed(item, charged).invoke(json -> window.ended(json.size())));
         }
         return reads.results().map(found -> take(found, memory));
     }

@@ -41,14 +41,25 @@ public record TableReader(StoredTable stored, Supplier<ClusterView> view, LongSu
 
     /** Returns the stored JSON of an item; empty if there is none. */
     public Reading<Bytes> read(Key key, boolean isConsistent, Reservation memory) {
-        if (isConsistent || !stored.table().isAlwaysWritable()) {
-            return new Reading.Get<>(new GetCommand(key, consistent(), memory), TableReader::jsonOf);
-        }
+        return isConsistent || !stored.table().isAlwaysWritable()
+                ? new Reading.Get<>(new GetCommand(key, consistent(), memory), TableReader::jsonOf)
+                : readAnywhere(key, memory).map(TableReader::jsonOf);
+    }
+
+    /** Reads the item of an index entry. It fails if no owner confirms the item, which might wrongly seem not to match. */
+    Reading<Bytes> readIndexed(Key key, Reservation memory) {
+        return stored.table().isAlwaysWritable()
+                ? readAnywhere(key, memory)
+                        .map(outcome ->
+                                jsonOf(ItemCall.readOf(outcome).isConfirmed() ? outcome : GetOutcome.UNCONFIRMED))
+                : read(key, /* isConsistent= */ false, memory);
+    }
+
+    private Reading<GetOutcome> readAnywhere(Key key, Reservation memory) {
         return Reading.get(new GetCommand(key, ItemRouting.inSite(MergedItemWrite.MAJORITY, view.get()), memory))
                 .chain(outcome -> outcome instanceof GetOutcome.Read || outcome.equals(GetOutcome.NO_MEMORY)
                         ? Reading.of(outcome)
-                        : Reading.get(new GetCommand(key, MergedItemWrite.ANY_NODE, memory)))
-                .map(TableReader::jsonOf);
+                        : Reading.get(new GetCommand(key, MergedItemWrite.ANY_NODE, memory)));
     }
 
     private static Bytes jsonOf(GetOutcome outcome) {

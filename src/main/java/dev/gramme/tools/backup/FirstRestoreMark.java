@@ -75,6 +75,11 @@ final class FirstRestoreMark {
     @Nullable
     Instant find() {
         HttpResponse<byte[]> known = target.send(path(source), RestClient.DEFAULT_PATIENCE, request -> request);
+        if (RestClient.isUnconfirmed(known)) {
+            throw new RestClient.RequestFailedException(
+                    "can't tell whether this backup was restored before, because the nodes that record it can't be reached; try again when they are up",
+                    false);
+        }
         if (known.statusCode() == OK || known.statusCode() == SIBLINGS) {
             return time(known);
         }

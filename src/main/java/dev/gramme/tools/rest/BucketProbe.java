@@ -54,7 +54,9 @@ public final class BucketProbe {
             HttpResponse<byte[]> answer = nodes.send(path, RestClient.DEFAULT_PATIENCE, request -> request);
             return switch (answer.statusCode()) {
                 case OK, SIBLINGS -> true;
-                case NOT_FOUND -> answer.headers().firstValue("Gramme-Context").isPresent();
+                case NOT_FOUND ->
+                    answer.headers().firstValue("Gramme-Context").isPresent()
+                            || (otherwise && RestClient.isUnconfirmed(answer));
                 default -> otherwise;
             };
         } catch (RestClient.RequestFailedException silent) {

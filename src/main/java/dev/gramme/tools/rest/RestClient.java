@@ -283,6 +283,11 @@ public final class RestClient {
         return read(response.body(), type);
     }
 
+    /** Whether a read reached none of the key's owners, so that even a 404 proves nothing. */
+    public static boolean isUnconfirmed(HttpResponse<?> answer) {
+        return answer.headers().firstValue("Gramme-Unconfirmed").isPresent();
+    }
+
     public static <T> T read(byte[] body, Class<T> type) {
         try {
             return Json.read(body, type);

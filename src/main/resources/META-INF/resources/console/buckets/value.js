@@ -54,9 +54,12 @@ function missing(subject) {
           <summary>Add a value to the key itself</summary>
           ${form}
         </details>`;
+  const [verdict, reason] = subject.found.unconfirmed
+    ? ['may have a value', 'None was found, but this node can reach none of its owners.']
+    : ['has no value', 'It was never written, has been deleted, or has expired.'];
   return html`<section class="panel" id="value">
-    <h2>This ${kindOf(key)} has no value</h2>
-    <p class="quiet">It was never written, has been deleted, or has expired.</p>
+    <h2>This ${kindOf(key)} ${verdict}</h2>
+    <p class="quiet">${reason}</p>
     ${form}
   </section>`;
 }

@@ -202,8 +202,9 @@ class SecondaryIndexesTest {
 
         Walks walks = new Walks(otherNode.readerOf(stored), index, false, false);
 
-        eventually(() -> assertThat(DynamoDbServer.await(otherNode.carryOut(
-                        walks.query(List.of(inUlm), null, false).next(9, Reservation.UNCOUNTED))))
+        eventually(() -> assertThat(
+                        DynamoDbServer.await(new Readings(dynamo.node().coordinator())
+                                .run(walks.query(List.of(inUlm), null, false).next(9, Reservation.UNCOUNTED))))
                 .singleElement()
                 .satisfies(item -> assertThat(item.attributes()).containsOnlyKeys("id", "nr", "city", "a")));
         dynamo.send("DeleteItem", "{TableName:'shop', Key:{id:{S:'eve'}, nr:{N:'1'}}}")

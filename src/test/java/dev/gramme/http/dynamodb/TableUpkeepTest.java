@@ -4,6 +4,7 @@ import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
 import static dev.gramme.http.dynamodb.TableSpec.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.http.listing.Readings;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.TableDefinition;
@@ -127,7 +128,8 @@ class TableUpkeepTest {
         dynamo.send("DeleteTable", "{TableName:'doomed'}").isOk();
         ItemStore items =
                 new ItemStore(dynamo.node().coordinator(), dynamo.node().ring());
-        assertThat(DynamoDbServer.await(items.get(stored, key, true, Reservation.UNCOUNTED)))
+        assertThat(DynamoDbServer.await(new Readings(dynamo.node().coordinator())
+                        .run(items.readerOf(stored).get(key, true, Reservation.UNCOUNTED))))
                 .isPresent();
 
         eventually(() -> {
@@ -135,7 +137,8 @@ class TableUpkeepTest {
             assertThat(dynamo.node().buckets().properties(key.bucket()).table()).isEqualTo(TableDefinition.DELETED);
         });
 
-        assertThat(DynamoDbServer.await(items.get(stored, key, true, Reservation.UNCOUNTED)))
+        assertThat(DynamoDbServer.await(new Readings(dynamo.node().coordinator())
+                        .run(items.readerOf(stored).get(key, true, Reservation.UNCOUNTED))))
                 .isEmpty();
     }
 

@@ -9,6 +9,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.Value;
@@ -189,6 +190,25 @@ class ItemCallTest {
 
         assertThat(five.count(MetricEvent.STRONG_PROPOSED) - before).isEqualTo(3);
         assertThat(stored()).isEqualTo(number(9));
+    }
+
+    @Test
+    void without_owners_an_always_writable_item_takes_writes_but_is_not_reported_as_missing() {
+        use(ConflictPolicy.MERGE);
+        other("PUT");
+        five.owners(KEY).forEach(five::down);
+
+        for (ItemCall call : List.of(
+                call("DELETE", "", Returned.NONE),
+                call(ADD, "n = :n", Returned.NONE),
+                call("SET n = n + :n", "", Returned.NONE))) {
+            assertThatThrownBy(() -> run(call)).hasFieldOrPropertyWithValue("kind", Refusal.Kind.UNAVAILABLE);
+        }
+        run(call(ADD, IF_ABSENT, Returned.NONE));
+
+        five.heal();
+        five.pass(3_000);
+        assertThat(stored()).isEqualTo(number(2));
     }
 
     @Test

@@ -53,7 +53,7 @@ public record ClientQuorums(SimCluster cluster) {
     }
 
     public GetCommand sent(GetCommand get) {
-        return areNumbers() ? get : new GetCommand(get.key(), sent(get.options()), get.memory());
+        return areNumbers() ? get : get.withOptions(sent(get.options()));
     }
 
     public ListCommand sent(ListCommand list) {

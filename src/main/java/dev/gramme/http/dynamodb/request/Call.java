@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.Client;
 import dev.gramme.http.ProblemException;
+import dev.gramme.http.Reply;
 import dev.gramme.model.access.Permission;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
@@ -147,6 +149,17 @@ public record Call(
      */
     private static String forAccess(String table) {
         return TableBuckets.tableOf(table, Stream::empty).equals(table) ? table : TableBuckets.prefix(table);
+    }
+
+    public void noteRead(GetOutcome outcome) {
+        if (outcome instanceof GetOutcome.Read read && !read.isConfirmed()) {
+            http.put(Reply.UNCONFIRMED, true);
+        }
+    }
+
+    /** Whether owners have confirmed all reads that were noted. */
+    public boolean isConfirmed() {
+        return http.get(Reply.UNCONFIRMED) == null;
     }
 
     public BodyMemory.Share memory() {

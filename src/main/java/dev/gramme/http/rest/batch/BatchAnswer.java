@@ -90,6 +90,8 @@ final class BatchAnswer {
         };
         if (field != null) {
             json.raw(field).string(value);
+        } else if (name.equals(Reply.UNCONFIRMED)) {
+            json.raw(",\"unconfirmed\":true");
         } else if (name.startsWith(ContentHeaders.META)) {
             metadata = metadata == null ? new JsonText(64).raw('{') : metadata.raw(',');
             metadata.string(name.substring(ContentHeaders.META.length()))

@@ -1,24 +1,30 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.EntityTag;
 import dev.gramme.http.rest.RequestContext;
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.document.Removal;
 import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RetriedWrite;
+import dev.gramme.model.request.UnconfirmedMiss;
 import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -75,20 +81,33 @@ final class ConditionalWrite {
      */
     Uni<Reply> check(PutCommand command, Function<PutCommand, Uni<Reply>> write) {
         long beganNanos = requestContext.nanoTime();
-        return requestContext
-                .get(new GetCommand(command.key(), command.options()))
-                .chain(outcome -> switch (outcome) {
-                    // A sloppy write without conditions replaces whatever is left, and must not wait for an operator.
-                    case GetOutcome.Failed failed
-                    when failed.failure() == Failure.DATA_LOST
-                            && conditions.isEmpty()
-                            && !command.options().strict() ->
-                        write.apply(command.after(requestContext.nanoTime() - beganNanos));
-                    case GetOutcome.Failed failed ->
-                        Uni.createFrom().item(ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri));
-                    case GetOutcome.Read read ->
-                        check(command.after(requestContext.nanoTime() - beganNanos), read, write);
-                });
+        return requestContext.get(GetCommand.before(command)).chain(outcome -> switch (outcome) {
+            // A sloppy write without conditions replaces whatever is left, and must not wait for an operator.
+            case GetOutcome.Failed failed
+            when failed.failure() == Failure.DATA_LOST
+                    && conditions.alwaysHold()
+                    && !command.options().strict() ->
+                write.apply(command.after(requestContext.nanoTime() - beganNanos));
+            case GetOutcome.Failed failed -> refuse(ProblemReply.of(failed.failure(), failed.detail()));
+            case GetOutcome.Read read -> check(command.after(requestContext.nanoTime() - beganNanos), read, write);
+        });
+    }
+
+    /** Like {@link #check}, but refuses a removal that might miss its targets. */
+    Uni<Reply> checkRemoval(
+            PutCommand command, Removal removal, boolean mayRead, Function<PutCommand, Uni<Reply>> write) {
+        long beganNanos = requestContext.nanoTime();
+        return requestContext.get(GetCommand.before(command)).chain(outcome -> switch (outcome) {
+            case GetOutcome.Failed failed -> refuse(ProblemReply.of(failed.failure(), failed.detail()));
+            case GetOutcome.Read read ->
+                removal.mayFollow(read, command.action(), mayRead)
+                        ? check(command.after(requestContext.nanoTime() - beganNanos), read, write)
+                        : refuse(KvReplies.NO_OWNER);
+        });
+    }
+
+    private Uni<Reply> refuse(Problem problem) {
+        return Uni.createFrom().item(ProblemReply.of(problem, uri));
     }
 
     /** Checks the conditions on an earlier read, and then writes. */
@@ -117,7 +136,7 @@ final class ConditionalWrite {
             attempt.objection(read.versions(), policy, RetryWindow.DEFAULT, read.atMillis())
                     .ifPresent(ConditionalWrite::refuseLate);
         }
-        conditions.check(read.visible().values());
+        checkConditions(command, read, read.visible().values());
         return write.apply(withSeen(command, read.versions()));
     }
 
@@ -127,7 +146,7 @@ final class ConditionalWrite {
      */
     private Uni<Reply> checkDocument(PutCommand command, GetOutcome.Read read, Function<PutCommand, Uni<Reply>> write) {
         if (!conditions.isEmpty() && !DocumentState.remembers(read.replicaState(), command.action())) {
-            conditions.check(EntityTag.named(read, ConflictPolicy.MERGE));
+            checkConditions(command, read, EntityTag.named(read, ConflictPolicy.MERGE));
         }
         if (command.options().attempt() instanceof AttemptTimes attempt) {
             attempt.objectionToReplacing(read.versions(), read.atMillis()).ifPresent(ConditionalWrite::refuseLate);
@@ -153,6 +172,17 @@ final class ConditionalWrite {
         return isContextExact(command)
                 ? command.laterThan(versions, RetryWindow.DEFAULT)
                 : command.replacing(versions, RetryWindow.DEFAULT);
+    }
+
+    private void checkConditions(PutCommand command, GetOutcome.Read read, List<Version> named) {
+        if (read.isUnconfirmedMiss() && !conditions.alwaysHold()) {
+            BucketProperties bucket = buckets.properties(command.key().bucket());
+            if (!UnconfirmedMiss.allowsCondition(
+                    conditions.match() != null, bucket.policy(), bucket.resolvesToLatest())) {
+                throw KvReplies.NO_OWNER.toException();
+            }
+        }
+        conditions.check(named);
     }
 
     private boolean isContextExact(PutCommand command) {

@@ -38,6 +38,11 @@ public record Conditions(
         return new Conditions(match, EntityTagList.of(headers, HttpHeaders.IF_NONE_MATCH));
     }
 
+    /** Whether the conditions hold whatever the key contains. */
+    boolean alwaysHold() {
+        return match == null && (noneMatch == null || noneMatch.text().equals(NO_TAG));
+    }
+
     boolean isEmpty() {
         return match == null && noneMatch == null;
     }
@@ -68,7 +73,7 @@ public record Conditions(
      * @throws ProblemException (412) if a condition does not hold
      */
     void check(List<Version> named) {
-        if (match == null && (noneMatch == null || noneMatch.text().equals(NO_TAG))) {
+        if (alwaysHold()) {
             return;
         }
         boolean exists = !named.isEmpty();

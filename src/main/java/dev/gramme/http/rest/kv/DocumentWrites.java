@@ -12,6 +12,7 @@ import dev.gramme.http.rest.Preferences;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.document.Removal;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetOutcome;
@@ -138,11 +139,14 @@ public final class DocumentWrites {
             Function<PutCommand, Uni<Reply>> write = returnsValue
                     ? new ShownChange(request, requestContext, buckets, contexts)::apply
                     : found -> change(found, request, requestContext, KvWrites.noContent());
-            return conditions.isEmpty() && !change.needsRead()
-                    ? write.apply(command)
-                    : new ConditionalWrite(
-                                    requestContext, buckets, contexts, conditions, request.uri(), KvWrites.noContent())
-                            .check(command, write);
+            if (conditions.isEmpty() && !change.needsRead()) {
+                return write.apply(command);
+            }
+            ConditionalWrite afterRead = new ConditionalWrite(
+                    requestContext, buckets, contexts, conditions, request.uri(), KvWrites.noContent());
+            return Removal.of(change) instanceof Removal removal
+                    ? afterRead.checkRemoval(command, removal, request.mayRead(), write)
+                    : afterRead.check(command, write);
         });
     }
 

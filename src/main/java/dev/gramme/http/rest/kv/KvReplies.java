@@ -13,10 +13,12 @@ import dev.gramme.http.rest.JsonWeight;
 import dev.gramme.http.rest.SiblingsBody;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Reservation;
+import dev.gramme.model.request.UnconfirmedMiss;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Version;
@@ -26,6 +28,7 @@ import io.smallrye.mutiny.Uni;
 import io.vertx.core.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +45,10 @@ import org.jspecify.annotations.Nullable;
 public final class KvReplies {
     static final String SIBLINGS = "Gramme-Siblings";
     static final String ETAG = "ETag";
+
+    /** Refuses a request that can't rely on an unconfirmed read. */
+    static final Problem NO_OWNER = ProblemReply.of(Failure.UNAVAILABLE, GetOutcome.UNCONFIRMED.detail())
+            .withHint("Try another node, or try again when one of the key's owners can be reached.");
 
     private KvReplies() {}
 
@@ -69,7 +76,10 @@ public final class KvReplies {
         return switch (outcome) {
             case GetOutcome.Failed failed ->
                 ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), request.uri());
-            case GetOutcome.Read read -> found(read, request, contexts);
+            case GetOutcome.Read read
+            when read.isUnconfirmedMiss() && !UnconfirmedMiss.isHarmless(request.policy(), request.latest()) ->
+                ProblemReply.of(NO_OWNER, request.uri());
+            case GetOutcome.Read read -> found(read, request, contexts).markUnless(read.isConfirmed());
         };
     }
 
@@ -168,13 +178,15 @@ public final class KvReplies {
      * or the expired value.
      */
     private static Reply absent(GetOutcome.Read read, Key key, String uri, VectorClocks contexts) {
+        Map<String, Boolean> mark = read.isConfirmed() ? Map.of() : Map.of("unconfirmed", true);
         if (read.versions().isEmpty()) {
-            return ProblemReply.of(neverWritten(key), uri);
+            Problem missing = neverWritten(key);
+            return ProblemReply.of(read.isConfirmed() ? missing : missing.withHint(NO_OWNER.hint()), uri, mark);
         }
         boolean expired =
                 read.visible().siblings().size() < read.versions().siblings().size();
         Problem gone = Problem.of(ProblemKind.KEY_NOT_FOUND, (expired ? "expired: " : "deleted: ") + key);
-        return ProblemReply.of(gone, uri).header(ContextHeader.NAME, ContextHeader.encode(read, key, contexts));
+        return ProblemReply.of(gone, uri, mark).header(ContextHeader.NAME, ContextHeader.encode(read, key, contexts));
     }
 
     /**
@@ -184,6 +196,7 @@ public final class KvReplies {
     static Reply renewable(GetOutcome outcome, Key key, String uri, VectorClocks contexts) {
         return switch (outcome) {
             case GetOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
+            case GetOutcome.Read read when read.isUnconfirmedMiss() -> ProblemReply.of(NO_OWNER, uri);
             case GetOutcome.Read read ->
                 read.visible().values().isEmpty()
                         ? absent(read, key, uri, contexts)

@@ -10,7 +10,9 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.WriteMode;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.Buckets;
@@ -71,7 +73,11 @@ final class ShownChange {
             VersionSet state =
                     new VersionSet(written.context(), List.of(new Version(written.dot(), written.time(), json)));
             // At the time 0, the document is shown even if it has expired since the change.
-            return Uni.createFrom().item(new GetOutcome.Read(state, 0, written.coordinator(), written.acks()));
+            Ring ring = buckets.view().ring();
+            boolean isOfOwner = ring.owns(written.coordinator(), ring.partitionOf(request.key()));
+            return Uni.createFrom()
+                    .item(new GetOutcome.Read(
+                            state, 0, written.coordinator(), written.acks(), state, PurgeFence.NONE, isOfOwner));
         }
         // R + acks > N, so that at least one replica that is read has the change.
         int r = Math.max(asked.r(), Math.max(1, buckets.view().ring().ownersPerPartition() + 1 - written.acks()));

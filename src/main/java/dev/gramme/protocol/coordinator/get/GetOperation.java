@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Ask the R replicas that are likeliest to answer first; this node itself if it is one.
  *   <li>Ask one more if they are slow (Dean and Barroso 2013, "The Tail at Scale": hedged requests), or in place of one
  *       that is suspected or whose answer does not count. Suspects are asked last, and their answers count.
- *   <li>Answer the client with the merged states as soon as R replicas have answered.
+ *   <li>Answer the client with the merged states as soon as R replicas have answered. If some of them are
+ *       fallbacks, {@linkplain OwnersFirst wait for the owners} first.
  *   <li>Wait a little for the other replicas that were asked, then send the merged state to the stale ones (read
  *       repair).
  * </ol>
@@ -51,6 +52,9 @@ public final class GetOperation extends Operation {
     /** How long an answered get waits for the other replicas it has asked, to repair them. */
     static final int LINGER_MILLIS = 1_000;
 
+    /** How often a get checks whether an overloaded owner can be asked. */
+    private static final int OVERLOAD_POLL_MILLIS = 20;
+
     private final GetRequest request;
 
     /** Charges the merged state to the request's memory. It is also the request's requester, around the real client. */
@@ -59,6 +63,7 @@ public final class GetOperation extends Operation {
     private final CoordinatorContext context;
     private final ReplicaReader replicas;
     private final ReadAttempts attempts;
+    private final OwnersFirst owners;
     private final GetSchedule schedule;
 
     /** The client's deadline; after the answer, the end of the wait for replicas to repair. */
@@ -72,6 +77,7 @@ public final class GetOperation extends Operation {
     private GetOperation(
             long id,
             GetRequest request,
+            boolean precedesWrite,
             ReservedRead memory,
             List<NodeId> candidates,
             EventContext event,
@@ -84,6 +90,8 @@ public final class GetOperation extends Operation {
         this.deadlineNanos = request.deadlineNanos();
         PurgeFence purgedFence = event.cluster().purgeFences().purgedFence(partition);
         this.attempts = new ReadAttempts(partition, request.needed(), purgedFence, context.latency());
+        long missDeadlineNanos = precedesWrite ? event.nanos() + (deadlineNanos - event.nanos()) / 2 : deadlineNanos;
+        this.owners = new OwnersFirst(event.cluster().view().ring().owners(partition), attempts, missDeadlineNanos);
         this.replicas = new ReplicaReader(id, request, candidates, attempts, context);
         this.schedule = new GetSchedule(
                 event.nanos(),
@@ -124,8 +132,14 @@ public final class GetOperation extends Operation {
         }
         event.out().count(MetricEvent.GET_COORDINATED);
         context.hedging().earn();
-        GetOperation get =
-                new GetOperation(event.nextId(request.key().bucket()), request, requester, candidates, event, context);
+        GetOperation get = new GetOperation(
+                event.nextId(request.key().bucket()),
+                request,
+                command.precedesWrite(),
+                requester,
+                candidates,
+                event,
+                context);
         context.operations().add(get);
         get.askUntilEnough(event);
         get.replicas.reportSkipped();
@@ -237,6 +251,10 @@ public final class GetOperation extends Operation {
             }
             return;
         }
+        if (schedule.isReviewDue(event.nanos())) {
+            schedule.reviewAt(NEVER);
+            answerIfDecided(event);
+        }
         if (schedule.isRepeatDue(event.nanos())) {
             repeat(event);
         }
@@ -293,6 +311,11 @@ public final class GetOperation extends Operation {
         while (replicas.resolveDigests(event) && !isAnswered) {
             askUntilEnough(event);
         }
+        if (!isAnswered && !request.strict()) {
+            for (NodeId owner : owners.unasked(event.cluster().view())) {
+                replicas.askIfPossible(owner, event);
+            }
+        }
         Ring ring = event.cluster().view().ring();
         if (!isAnswered && attempts.isAbsenceInDoubt(ring)) {
             replicas.askRemainingOwners(event);
@@ -306,11 +329,7 @@ public final class GetOperation extends Operation {
                     answerFailed(whyAbsenceIsInDoubt(), event);
                 }
             } else if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
-                // The owners may be merely slow. If they stay silent until the deadline, the fallbacks' answer stands.
-                if (event.nanos() >= deadlineNanos
-                        || !attempts.isAbsenceUnconfirmed(event.cluster().view())) {
-                    answerRead(event);
-                }
+                answerOrAwaitOwners(event);
             } else if (tracker.verdict() == GetTracker.Verdict.UNAVAILABLE) {
                 answerFailed(
                         Failure.UNAVAILABLE, " replicas answered" + Admission.whyNoMore(tracker.incomplete()), event);
@@ -333,6 +352,18 @@ public final class GetOperation extends Operation {
                 && (tracker.waiting() == 0 || schedule.isFallbackTime(event.nanos()));
     }
 
+    private void answerOrAwaitOwners(EventContext event) {
+        ClusterView view = event.cluster().view();
+        long untilNanos = Math.min(deadlineNanos, owners.awaitedUntilNanos(view, schedule.ownersNanos()));
+        if (request.strict() || event.nanos() >= untilNanos) {
+            answerRead(event);
+            return;
+        }
+        schedule.disarmHedge();
+        boolean areAllAsked = owners.unasked(view).isEmpty();
+        schedule.reviewAt(areAllAsked ? untilNanos : Math.min(untilNanos, event.nanosIn(OVERLOAD_POLL_MILLIS)));
+    }
+
     private void answerRead(EventContext event) {
         isAnswered = true;
         schedule.stop();
@@ -346,7 +377,13 @@ public final class GetOperation extends Operation {
         }
         int replies = attempts.tracker().replies() + attempts.tracker().incomplete();
         GetOutcome.Read read = new GetOutcome.Read(
-                resolved, wallMillis, attempts.fastest(), replies, merged, attempts.oldestFence(fence));
+                resolved,
+                wallMillis,
+                attempts.fastest(),
+                replies,
+                merged,
+                attempts.oldestFence(fence),
+                owners.isConfirmed());
         request.requester().answer(read, event);
     }
 

@@ -4,19 +4,19 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * The two timers of a {@link GetOperation}, besides its deadline:
+ * The timers of a {@link GetOperation}, besides its deadline:
  *
  * <ul>
  *   <li>The <i>hedge</i> timer says when to ask one more replica, because those that were asked are slower than usual.
  *   <li>The <i>repeat</i> timer says when to send the request to the silent replicas again, because a message may have
  *       been lost.
+ *   <li>The <i>review</i> timer wakes a get that has R answers, but {@linkplain OwnersFirst waits for owners}.
  * </ul>
  */
 final class GetSchedule {
     /**
      * From this time on a fallback may be asked in place of a silent owner. Puts wait as long before they use a
-     * fallback. Asked earlier, a fallback has nothing, and its empty answer would count although the owners are merely
-     * slow.
+     * fallback. Asked earlier, a fallback has nothing.
      */
     private final long fallbackNanos;
 
@@ -25,6 +25,10 @@ final class GetSchedule {
      */
     private final long lateNanos;
 
+    /** Until this time the get waits for owners, even if it has R answers. */
+    private long ownersNanos;
+
+    private long reviewNanos = Operation.NEVER;
     private long hedgeNanos = Operation.NEVER;
     private long repeatGapNanos;
     private long repeatNanos;
@@ -37,6 +41,19 @@ final class GetSchedule {
         // Both times leave enough of the deadline for the further replica to answer.
         this.lateNanos = nowNanos + Math.min(nearNanos, deadlineNanos - nowNanos) / 4;
         this.fallbackNanos = nowNanos + Math.min(repeatGapNanos, (deadlineNanos - nowNanos) / 2);
+        this.ownersNanos = fallbackNanos;
+    }
+
+    long ownersNanos() {
+        return ownersNanos;
+    }
+
+    void reviewAt(long nanos) {
+        reviewNanos = nanos;
+    }
+
+    boolean isReviewDue(long nowNanos) {
+        return nowNanos >= reviewNanos;
     }
 
     /**
@@ -94,17 +111,19 @@ final class GetSchedule {
 
     /** A large answer is on its way, so a further request would only fetch it twice. */
     void postpone(long nowNanos) {
+        ownersNanos = Math.max(ownersNanos, nowNanos + repeatGapNanos);
         hedgeNanos = Math.max(hedgeNanos, nowNanos + repeatGapNanos);
         repeatNanos = Math.max(repeatNanos, nowNanos + repeatGapNanos);
     }
 
     /** The get is answered and asks no replica any more. */
     void stop() {
+        reviewNanos = Operation.NEVER;
         hedgeNanos = Operation.NEVER;
         repeatNanos = Operation.NEVER;
     }
 
     long dueNanos() {
-        return Math.min(hedgeNanos, repeatNanos);
+        return Math.min(reviewNanos, Math.min(hedgeNanos, repeatNanos));
     }
 }

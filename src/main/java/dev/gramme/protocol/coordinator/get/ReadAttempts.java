@@ -85,15 +85,13 @@ final class ReadAttempts {
         return isInDoubt;
     }
 
-    /** Whether only fallbacks have answered, with nothing, while an owner that counts as up is still silent. */
-    boolean isAbsenceUnconfirmed(ClusterView view) {
-        if (fastest != null || !tracker.merged().isEmpty()) {
-            return false;
-        }
+    /** Returns null if the node has not been asked. */
+    @Nullable
+    ReadAttempt of(NodeId node) {
         return all.stream()
-                .anyMatch(attempt -> attempt.isWaiting()
-                        && view.isReadable(attempt.node)
-                        && view.ring().owns(attempt.node, partition));
+                .filter(attempt -> attempt.node.equals(node))
+                .findFirst()
+                .orElse(null);
     }
 
     boolean isAnyDamaged() {

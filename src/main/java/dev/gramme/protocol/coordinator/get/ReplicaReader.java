@@ -114,6 +114,18 @@ final class ReplicaReader {
         }
     }
 
+    /** Asks an owner out of turn, unless it is overloaded, or is this node with a stalled disk. */
+    void askIfPossible(NodeId owner, EventContext event) {
+        boolean isPossible = owner.equals(context.self())
+                ? !context.ownDisk().isBypassed(request.key(), event.cluster())
+                : context.latency().hasRoom(owner);
+        if (isPossible) {
+            candidates.remove(owner);
+            candidates.add(next, owner);
+            askNext(event);
+        }
+    }
+
     void askRemainingOwners(EventContext event) {
         Ring ring = event.cluster().view().ring();
         candidates.subList(next, candidates.size()).sort(Comparator.comparing(node -> !ring.owns(node, partition)));

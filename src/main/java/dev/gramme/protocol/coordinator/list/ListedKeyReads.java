@@ -132,6 +132,9 @@ final class ListedKeyReads {
     private void ended(int position, GetOutcome outcome) {
         inFlight--;
         switch (outcome) {
+            // The owner that listed the key has stopped answering.
+            case GetOutcome.Read read
+            when !read.isConfirmed() && read.versions().isEmpty() -> failure = GetOutcome.UNCONFIRMED;
             case GetOutcome.Read read -> {
                 withoutValue.set(position, read.visible().values().isEmpty());
                 long bytes = StateCodec.sizeHint(read.versions());

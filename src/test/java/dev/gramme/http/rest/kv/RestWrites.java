@@ -4,6 +4,7 @@ import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.EntityTag;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.http.rest.RequestOptionsParser;
@@ -17,6 +18,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
+import dev.gramme.runtime.settings.NodeConfig;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** The production code behind {@code PUT} and {@code DELETE}, for clients without a server, as in the simulator. */
 public final class RestWrites {
     private static final String URI = "/v1/kv";
+    private static final RestLimits LIMITS =
+            new RestLimits(new NodeConfig(setting -> NodeConfig.Given.of("", "")), null);
 
     private final RequestContext context;
     private final Buckets buckets;
@@ -43,7 +47,7 @@ public final class RestWrites {
 
     static KvWrites of(Buckets buckets, VectorClocks contexts) {
         IdempotencyKeys keys = new IdempotencyKeys();
-        return new KvWrites(buckets, contexts, null, keys, new DocumentWrites(buckets, contexts, null, keys));
+        return new KvWrites(buckets, contexts, LIMITS, keys, new DocumentWrites(buckets, contexts, LIMITS, keys));
     }
 
     /**

@@ -189,6 +189,8 @@ class SuspectedReplicaTest {
         five.pass(50);
         assertNull(five.gets.get(request));
         owners.forEach(owner -> five.publish(owner, SUSPECT));
+        five.pass(400);
+
         assertInstanceOf(GetOutcome.Read.class, five.gets.get(request));
     }
 

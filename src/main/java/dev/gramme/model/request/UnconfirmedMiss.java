@@ -1,0 +1,23 @@
+package dev.gramme.model.request;
+
+import dev.gramme.model.version.ConflictPolicy;
+
+/** What may follow a read that {@linkplain GetOutcome.Read#isUnconfirmedMiss found no value and reached no owner}. */
+public final class UnconfirmedMiss {
+    private UnconfirmedMiss() {}
+
+    /**
+     * Whether a client may take the key for missing. It will then write a new value, which must not replace or hide the
+     * one that the owners may have.
+     *
+     * @param resolvesToLatest whether reads show only the latest sibling
+     */
+    public static boolean isHarmless(ConflictPolicy policy, boolean resolvesToLatest) {
+        return policy == ConflictPolicy.MERGE || (policy == ConflictPolicy.SIBLINGS && !resolvesToLatest);
+    }
+
+    /** Whether a write with {@code If-Match} or {@code If-None-Match} may go ahead. */
+    public static boolean allowsCondition(boolean needsValue, ConflictPolicy policy, boolean resolvesToLatest) {
+        return !needsValue && isHarmless(policy, resolvesToLatest);
+    }
+}
