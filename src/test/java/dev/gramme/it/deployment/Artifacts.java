@@ -66,7 +66,7 @@ final class Artifacts {
             Host.HERE.after("cd '" + released + "'").run("""
                     printf '#!/bin/sh\\ntouch "$2/gramme.jvm"\\n' > src/main/packages/start-cache.sh
                     printf 'gramme\\ndeploy/systemd\\n' > .ci/release/contents.txt
-                    chmod +x gramme .ci/release/*.sh src/main/packages/*.sh
+                    chmod +x gramme .ci/release/*.sh src/main/packages/*.sh deploy/systemd/own-directory
                     """);
         });
         return released;

@@ -40,7 +40,7 @@ class ChartDeployment {
             restore();
             before.readBack(Namespace.URL);
         }
-        try (Load after = new Load(client, "after", Namespace.URL)) {
+        try (Load after = Load.withFallbacks(client, "after", Namespace.URL)) {
             deletePod("gramme-1");
             growWithAWrongImage();
             deletePod("gramme-3");

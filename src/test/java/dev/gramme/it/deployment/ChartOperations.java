@@ -66,7 +66,7 @@ class ChartOperations {
                 .replace("deploy/kubernetes", "manifests"));
         Host client = namespace.startClient();
         namespace.awaitPods(5);
-        try (Load load = new Load(client, "carts", Namespace.URL)) {
+        try (Load load = Load.withFallbacks(client, "carts", Namespace.URL)) {
             namespace.shell.run("kubectl rollout restart statefulset/gramme");
             namespace.awaitPods(5);
             load.finish();

@@ -44,7 +44,7 @@ class DockerDeployment {
                         .containsPattern("(?m)^n5 ")
                         .doesNotContain("chmod o-r");
             }
-            try (Load load = new Load(configured, "carts", "https://localhost:808{1,2,3,4,5}")) {
+            try (Load load = Load.withFallbacks(configured, "carts", "https://localhost:808{1,2,3,4,5}")) {
                 load.finish();
                 load.readBack("https://localhost:8085");
             }

@@ -10,6 +10,9 @@ import org.awaitility.Awaitility;
 /**
  * A client inside a platform's network. Without retries, it writes new keys whose values are their numbers, and reads
  * older ones with the default quorum. Its host needs curl, and the variables {@code GRAMME_CA} and {@code GRAMME_KEY}.
+ *
+ * <p>Every second write has a strict quorum, so its acknowledgement proves that W owners hold it. Fallbacks may hold
+ * the others.
  */
 final class Load implements AutoCloseable {
     private static final String OPTIONS = """
@@ -21,31 +24,53 @@ final class Load implements AutoCloseable {
     private final String stopFile;
     private final Host.Running running;
 
-    /** @param urls of nodes or a service, separated by spaces */
+    /**
+     * For a cluster of at most N nodes, in which any two answers include a holder of each strict write.
+     *
+     * @param urls of nodes or a service, separated by spaces
+     */
     Load(Host host, String bucket, String urls) {
+        this(host, bucket, urls, "");
+    }
+
+    /**
+     * For a larger cluster, whose strict writes wait for all three owners. On an overloaded machine, two owners may be
+     * too slow for a read, and the third then confirms it alone (guarantees.md).
+     */
+    static Load withFallbacks(Host host, String bucket, String urls) {
+        return new Load(host, bucket, urls, "&w=3");
+    }
+
+    private Load(Host host, String bucket, String urls, String quorum) {
         this.host = host;
         this.bucket = bucket;
         this.stopFile = "/tmp/stop-" + bucket + "-" + System.nanoTime();
-        this.running = host.start(OPTIONS + """
-                urls=(%s) written=()
+        this.running =
+                host.start(OPTIONS + """
+                urls=(%s) stop=%s written=()
                 for ((key = 1; ; key++)); do
-                  [ ! -e %s ] || exit 0
+                  [ ! -e "$stop" ] || exit 0
                   url=${urls[key %% ${#urls[@]}]}/v1/kv/%s
-                  requests=("${options[@]}" -X PUT -d $key -w "put $key %%{http_code}\\n" "$url/$key")
-                  for _ in ${written[@]+1 2 3}; do
+                  if ((key %% 2)); then put=put query=; else put=owners-put query='?%s'; fi
+                  requests=("${options[@]}" -X PUT -d $key -w "$put $key %%{http_code}\\n" "$url/$key$query")
+                  for n in ${written[@]+1 2 3}; do
                     old=${written[RANDOM %% ${#written[@]}]}
-                    requests+=(--next "${options[@]}" -o /dev/null -w "get $old %%{http_code}\\n" "$url/$old")
+                    : > "$stop-get$n"
+                    requests+=(--next "${options[@]}" --no-fail -o "$stop-get$n")
+                    requests+=(-w "get$n $old %%{http_code}\\n" "$url/$old")
                   done
                   said=$(curl "${requests[@]}") || true
                   echo "$said"
-                  while read -r _ old status; do
-                    [ "$status" != 404 ] ||
-                      curl "${options[@]}" -o /dev/null -w "strict $old %%{http_code}\\n" "$url/$old?quorum=strict" || true
+                  while read -r get old status; do
+                    [[ $get == get* && $status == 404 ]] || continue
+                    problem=$(< "$stop-$get")
+                    [[ $problem != *key-not-found* || $problem == *'"unconfirmed"'* ]] || echo "unmarked $old 404"
+                    curl "${options[@]}" -o /dev/null -w "strict $old %%{http_code}\\n" "$url/$old?quorum=strict" || true
                   done <<< "$said"
-                  if [[ $said == "put $key 204"* ]]; then written+=("$key"); fi
+                  if [[ $said == "$put $key 204"* ]]; then written+=("$key"); fi
                   sleep 0.25
                 done
-                """.formatted(urls, stopFile, bucket));
+                """.formatted(urls, stopFile, bucket, "quorum=strict&timeout=2000" + quorum));
         awaitWrites();
     }
 
@@ -61,23 +86,25 @@ final class Load implements AutoCloseable {
     }
 
     /**
-     * Stops the load, and checks that no strict read has missed an acknowledged write. A sloppy one may, if its node
-     * suspects all owners at once (guarantees.md), which happens for moments on an overloaded machine.
+     * Stops the load, and checks that no strict read has missed an acknowledged write. A sloppy one may miss a write
+     * that W owners hold only if it is marked as unconfirmed.
      *
-     * @return the share of the requests that succeeded
+     * @return the share of the requests that succeeded, apart from the strict writes
      */
     double finish() {
         awaitWrites();
         host.run("touch " + stopFile);
-        List<String> results = running.output().lines().toList();
+        List<String> results = running.output()
+                .lines()
+                .filter(line -> !line.matches("(owners-put|unmarked) .*"))
+                .toList();
         long failed =
                 results.stream().filter(line -> !line.matches(".* 20[04]")).count();
         System.out.println(bucket + ": " + failed + " of " + results.size() + " requests failed");
         assertThat(results).as("strict reads of acknowledged writes").noneMatch(line -> line.matches("strict .* 404"));
-        assertThat(results)
-                .filteredOn(line -> line.matches("get .* 404"))
-                .as("sloppy reads that missed an acknowledged write")
-                .hasSizeLessThanOrEqualTo(results.size() / 100);
+        assertThat(keysIn("unmarked (\\d+) 404"))
+                .as("unmarked misses of writes that W owners hold")
+                .noneMatch(keysIn("owners-put (\\d+) 204")::contains);
         return 1 - (double) failed / results.size();
     }
 
@@ -92,10 +119,14 @@ final class Load implements AutoCloseable {
     }
 
     private List<String> acknowledged() {
-        return Pattern.compile("(?m)^put (\\d+) 204$")
+        return keysIn("(?:owners-)?put (\\d+) 204");
+    }
+
+    private List<String> keysIn(String line) {
+        return Pattern.compile("(?m)^" + line + "$")
                 .matcher(running.outputSoFar())
                 .results()
-                .map((MatchResult put) -> put.group(1))
+                .map((MatchResult found) -> found.group(1))
                 .toList();
     }
 

@@ -76,11 +76,10 @@ class PackageDeployment {
     }
 
     @Test
-    void an_upgrade_keeps_data_and_settings_wherever_systemd_has_put_them() throws IOException {
+    void an_upgrade_keeps_data_and_settings_with_and_without_a_data_disk() throws IOException {
         Host plain = machines.getFirst();
         Host withDisk = machines.get(1);
-        withDisk.run("install -d -m 700 /var/lib/private");
-        mountDisk(withDisk, "/var/lib/private/gramme");
+        mountDisk(withDisk, "/var/lib/gramme");
         for (Host machine : List.of(plain, withDisk)) {
             machine.upload(Artifacts.releasedDebianPackage(), "/root/released.deb");
             install(machine, "released.deb");
