@@ -99,7 +99,9 @@ async function attempt(request) {
     const bytes = Buffer.from(await response.arrayBuffer());
     const text = new TextDecoder().decode(bytes);
     const json = jsonOf(text, response.headers.get("Content-Type"));
-    return { status: response.status, headers: response.headers, bytes, text, json, ...attributesOf(response) };
+    const { status, headers } = response;
+    const unconfirmed = headers.has("Gramme-Unconfirmed");
+    return { status, headers, bytes, text, json, unconfirmed, ...attributesOf(response) };
   } catch (error) {
     const isUnsent = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN"].includes(error.cause?.code);
     const json = isUnsent ? { outcome: "failed" } : undefined;
@@ -110,7 +112,8 @@ async function attempt(request) {
 // `addresses` are URLs such as http://127.0.0.1:8081, in an array or separated by commas, and `key` is the secret of an
 // access key. Returns a function that sends a request, with `body` as bytes or JSON and the options of headersOf. For a
 // success, siblings (300) or a missing key (404), it returns { status, headers, bytes, text, json } and the fields of
-// attributesOf. `json` is undefined unless the body is valid JSON.
+// attributesOf. `json` is undefined unless the body is valid JSON. `unconfirmed` is true if the node could not reach
+// the key's owners, so that a missing key may exist.
 export function connect(addresses, { key, ...others } = {}) {
   if (Object.keys(others).length > 0) throw new TypeError(`unknown options: ${Object.keys(others)}`);
   const urls = urlsOf(addresses);

@@ -45,6 +45,13 @@ await assert.rejects(connect([lossyUrl])("PATCH", counter, increment), { status:
 lossy.close();
 lossy.closeAllConnections();
 
+// A read shows whether the key's owners have confirmed it.
+const cutOff = createServer((_, response) => response.writeHead(200, { "Gramme-Unconfirmed": "true" }).end());
+await once(cutOff.listen(0, "127.0.0.1"), "listening");
+assert.equal((await connect(`http://127.0.0.1:${cutOff.address().port}`)("GET", counter)).unconfirmed, true);
+assert.equal((await last("GET", counter)).unconfirmed, false);
+cutOff.close().closeAllConnections();
+
 // A context replaces siblings, and a condition refuses a stale write.
 const note = `/v1/kv/${bucket}/note`;
 await Promise.all([first("PUT", note, "a"), second("PUT", note, "b")]);

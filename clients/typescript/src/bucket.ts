@@ -5,7 +5,7 @@ import { Feed } from "./feed.js";
 import { CONDITIONS, Keyspace, WRITE_OPTIONS, type WriteConditions, type WriteOptions } from "./keyspace.js";
 import type { Operation } from "./operation.js";
 import { deleteRange, Listing, type ListOptions, type Range } from "./ranges.js";
-import type { Stored } from "./stored.js";
+import type { Lookup, Stored } from "./stored.js";
 import type { Answer } from "./transport/answer.js";
 import { type UpdateOptions, update } from "./update.js";
 
@@ -42,8 +42,20 @@ export class Bucket<T> {
 
   /** Returns the value with its metadata, its expiry, and what a conditional write needs. */
   async read(key: Key, options: CallOptions = {}): Promise<Stored<T> | undefined> {
+    return (await this.lookup(key, options)).stored;
+  }
+
+  /** Also tells whether the key's owners have confirmed the result. */
+  async lookup(key: Key, options: CallOptions = {}): Promise<Lookup<T>> {
     checkOptions(options, CALL_OPTIONS);
-    return this.#keyspace.decoder.stored(key, await this.#send(this.#keyspace.operation("get", key), options));
+    const answer = await this.#send(this.#keyspace.operation("get", key), options);
+    const stored = this.#keyspace.decoder.stored(key, answer);
+    return { value: stored?.value, stored, unconfirmed: answer.isUnconfirmed };
+  }
+
+  /** Returns a lookup for each key, in their order. The timeout applies to each. */
+  async lookupAll(keys: readonly Key[], options: CallOptions = {}): Promise<Lookup<T>[]> {
+    return mapConcurrently(keys, (key) => this.lookup(key, options));
   }
 
   /** Returns the values in the order of the keys. The timeout applies to each key. */
@@ -81,6 +93,7 @@ export class Bucket<T> {
   /**
    * Writes and returns what `edit` makes of the value, or writes nothing if that is undefined. The metadata and the
    * expiry stay. It is atomic only in a strong bucket, where `edit` runs again if another write has come between.
+   * If the read is unconfirmed, it asks other nodes for about a second before it goes on.
    */
   async update<R extends T | undefined>(
     key: Key,

@@ -7,6 +7,8 @@ export interface Problem {
   outcome?: string;
   /** Whether a change stream was read to its end. */
   streamEnded?: boolean;
+  /** Whether a key was found missing without its owners. */
+  unconfirmed?: boolean;
   /** For a refused transaction, the result of each operation. */
   operations?: { status: number; bucket: string; key?: string; sort?: string; problem?: Problem }[];
 }

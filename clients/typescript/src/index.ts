@@ -20,7 +20,7 @@ export { connect, Gramme } from "./gramme.js";
 export type { BucketOptions, TtlSeconds, WriteConditions, WriteOptions } from "./keyspace.js";
 export type { BucketProperties } from "./properties.js";
 export type { Entry, Listing, ListOptions, Page, Range } from "./ranges.js";
-export type { Stored } from "./stored.js";
+export type { Lookup, Stored } from "./stored.js";
 export type { Transaction } from "./transaction.js";
 export type { Urls } from "./transport/addresses.js";
 export type { ClientOptions } from "./transport/transport.js";

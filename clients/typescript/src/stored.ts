@@ -16,6 +16,14 @@ export interface Stored<T> {
   expires: Date | undefined;
 }
 
+/** The result of a read, whether or not it has found a value. */
+export interface Lookup<T> {
+  value: T | undefined;
+  stored: Stored<T> | undefined;
+  /** The node could not reach the key's owners. A missing key may exist, and a value may be outdated or incomplete. */
+  unconfirmed: boolean;
+}
+
 export interface Sibling {
   bytes: Buffer;
   contentType: string;

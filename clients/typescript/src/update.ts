@@ -3,10 +3,11 @@ import { ConditionFailedError, RequestFailedError, UnreadableValueError } from "
 import { FORMATS } from "./formats.js";
 import { findRounded } from "./json.js";
 import type { Keyspace, TtlSeconds } from "./keyspace.js";
-import type { Operation } from "./operation.js";
+import { type Operation, toRequest } from "./operation.js";
 import { type Stored, siblingsOf } from "./stored.js";
 import type { Answer } from "./transport/answer.js";
 import { backoffMillis, type Call } from "./transport/call.js";
+import { readPreferablyConfirmed } from "./transport/confirmation.js";
 
 export interface UpdateOptions<T> extends CallOptions {
   /** Restarts the time to live, which otherwise stays. A function gets the new value. */
@@ -21,8 +22,9 @@ export async function update<T, R extends T | undefined>(
   edit: (value: T | undefined) => R | Promise<R>,
   { ttlSeconds }: UpdateOptions<T>,
 ): Promise<R> {
+  const get = toRequest(keyspace.operation("get", key), keyspace.transport.quorum);
   for (let round = 0; ; round++) {
-    const read = await keyspace.fetch(call, key);
+    const read = await readPreferablyConfirmed(keyspace.transport, call, get);
     const stored = keyspace.decoder.stored(key, read);
     if (keyspace.format === FORMATS.json) refuseRounding(`${keyspace.bucket}/${key}`, read);
     const edited = await call.race(

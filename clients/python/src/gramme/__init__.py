@@ -7,7 +7,7 @@ from gramme._core.feed import Event
 from gramme._core.limiter import Verdict
 from gramme._core.operation import Change, Key, Tests, Ttl, pointer
 from gramme._core.ranges import Entry, Page
-from gramme._core.stored import Stored
+from gramme._core.stored import Lookup, Stored
 from gramme._errors import (
     ConditionFailedError,
     GrammeError,
@@ -35,6 +35,7 @@ __all__ = [
     "LockBusyError",
     "LockLostError",
     "Locks",
+    "Lookup",
     "OutcomeUnknownError",
     "Page",
     "RateLimiter",

@@ -2,12 +2,15 @@ import { createHash } from "node:crypto";
 import { EventEmitter } from "node:events";
 import { type CallOptions, checkOptions, percentEncode, wholeNumber } from "../arguments.js";
 import { type Bucket, KEYSPACE } from "../bucket.js";
+import { RequestFailedError } from "../errors.js";
 import type { Gramme } from "../gramme.js";
 import { Call } from "../transport/call.js";
 import { Slots } from "../transport/slots.js";
 import { CircuitBreaker } from "./breaker.js";
 import { KeyOrder } from "./order.js";
 import { checkClient, lazily, ttlSecondsOf } from "./setup.js";
+
+const UNAVAILABLE = "urn:gramme:problem:unavailable";
 
 export interface KeyvStoreOptions {
   client: Gramme;
@@ -97,7 +100,10 @@ export class GrammeKeyvStore extends EventEmitter {
     const { entry, name } = this.#keysOf(key);
     this.#unsent.delete(entry);
     const send = async (bucket: Bucket<unknown>) => {
-      const found = await bucket.get(entry, this.#call);
+      // A node that can't reach the key's owners refuses the read, but accepts the delete.
+      const found = await bucket.get(entry, this.#call).catch((error) => {
+        if (!(error instanceof RequestFailedError && error.problem.type === UNAVAILABLE)) throw error;
+      });
       await bucket.delete(entry, this.#call);
       if (name) await bucket.delete(name, this.#call);
       return found !== undefined;

@@ -62,6 +62,11 @@ export class Answer {
     return this.problem.type === "urn:gramme:problem:key-not-found";
   }
 
+  /** Whether a read was answered without the key's owners. */
+  get isUnconfirmed(): boolean {
+    return this.headers["gramme-unconfirmed"] === "true" || this.problem.unconfirmed === true;
+  }
+
   /** Whether this copy of a hedged write came too late, and did nothing. */
   get isLate(): boolean {
     return this.problem.type === "urn:gramme:problem:late-attempt";

@@ -1,4 +1,4 @@
-import { type CallOptions, checkOptions, MAX_TIMER_MILLIS, wholeNumber } from "../arguments.js";
+import { type CallOptions, checkOptions, MAX_TIMER_MILLIS, wholeNumber, withQuery } from "../arguments.js";
 import { RequestFailedError } from "../errors.js";
 import { baseOf, parseUrls, type Urls } from "./addresses.js";
 import type { Answer } from "./answer.js";
@@ -96,6 +96,22 @@ export class Transport {
     const authorization = await this.#authorize(call);
     const probes = this.#nodes.order({ method: "GET", path }).map((url) => this.#nodes.probe(url, path, authorization));
     return (await call.race(Promise.all(probes), call.leftMillis))?.filter((answer) => answer.isSuccess) ?? [];
+  }
+
+  nodesFor(request: Request): string[] {
+    return this.#nodes.order(request);
+  }
+
+  /** Sends a read of a key to one node, once. The answer may have any status. */
+  async readAt(
+    call: Call,
+    url: string,
+    { method, path }: Request,
+    patienceMillis: number,
+  ): Promise<Answer | undefined> {
+    const authorization = await this.#authorize(call);
+    const request = { method, path: withQuery(path, { timeout: Math.ceil((patienceMillis * 2) / 3) }) };
+    return this.#slots.use(call, () => call.race(this.#nodes.send(url, request, authorization, patienceMillis).answer));
   }
 
   async #authorize(call: Call): Promise<string> {

@@ -7,7 +7,7 @@ import gramme.asyncio as core
 from gramme._core.feed import Event
 from gramme._core.operation import Change, Key, Ttl
 from gramme._core.ranges import Entry, Page
-from gramme._core.stored import Stored
+from gramme._core.stored import Lookup, Stored
 from gramme._transport.runtime import run
 
 T = TypeVar("T")
@@ -32,6 +32,14 @@ class Bucket(Generic[T]):
     def mget(self, keys: Iterable[Key]) -> list[T | None]:
         """Returns the values in the order of the keys."""
         return run(self._core.mget(keys))
+
+    def lookup(self, key: Key) -> Lookup[T]:
+        """Does a `read`, and also tells whether the key's owners have confirmed the result."""
+        return run(self._core.lookup(key))
+
+    def mlookup(self, keys: Iterable[Key]) -> list[Lookup[T]]:
+        """Returns a lookup for each key, in their order."""
+        return run(self._core.mlookup(keys))
 
     def exists(self, key: Key) -> bool:
         return run(self._core.exists(key))
@@ -72,7 +80,8 @@ class Bucket(Generic[T]):
     ) -> T | None:
         """Writes and returns what `edit` makes of the value, unless that is None. Without `ex`, the expiry stays.
 
-        It is atomic only in a strong bucket, where `edit` runs again if another write has come between.
+        It is atomic only in a strong bucket, where `edit` runs again if another write has come between. If the
+        read is unconfirmed, it asks other nodes for about a second before it goes on.
         """
         return run(self._core.update(key, edit, ex))
 

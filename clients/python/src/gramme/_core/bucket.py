@@ -11,7 +11,7 @@ from gramme._core.feed import Feed
 from gramme._core.keyspace import Keyspace
 from gramme._core.operation import Change, Key, Operation, Ttl
 from gramme._core.ranges import Listing, delete_range
-from gramme._core.stored import Stored, expiry_of, siblings_of
+from gramme._core.stored import Lookup, Stored, expiry_of, siblings_of
 from gramme._core.update import update
 from gramme._errors import ConditionFailedError, OutcomeUnknownError
 from gramme._transport.messages import Answer
@@ -41,8 +41,16 @@ class Bucket(Generic[T]):
 
     async def mget(self, keys: Iterable[Key]) -> list[T | None]:
         """Returns the values in the order of the keys."""
+        return [found.value for found in await self.mlookup(keys)]
+
+    async def lookup(self, key: Key) -> Lookup[T]:
+        """Does a `read`, and also tells whether the key's owners have confirmed the result."""
+        return self._keyspace.decoder.lookup(key, await self._send(self._keyspace.get(key)))
+
+    async def mlookup(self, keys: Iterable[Key]) -> list[Lookup[T]]:
+        """Returns a lookup for each key, in their order."""
         if isinstance(keys, str | bytes):
-            raise TypeError("mget takes a list of keys")
+            raise TypeError("mget and mlookup take a list of keys")
         return await read_all(self._keyspace, list(keys))
 
     async def exists(self, key: Key) -> bool:
@@ -90,7 +98,8 @@ class Bucket(Generic[T]):
     ) -> T | None:
         """Writes and returns what `edit` makes of the value, unless that is None. Without `ex`, the expiry stays.
 
-        It is atomic only in a strong bucket, where `edit` runs again if another write has come between.
+        It is atomic only in a strong bucket, where `edit` runs again if another write has come between. If the
+        read is unconfirmed, it asks other nodes for about a second before it goes on.
         """
         return await update(self._keyspace, key, edit, ex)
 

@@ -7,6 +7,7 @@ from typing import Any, TypeVar
 
 from gramme._core.keyspace import Keyspace
 from gramme._core.operation import Key, Operation
+from gramme._core.stored import Lookup
 from gramme._errors import GrammeError, OutcomeUnknownError
 from gramme._transport.messages import JSON_BODY, Request, with_query
 
@@ -16,8 +17,8 @@ _KEYS_PER_BATCH = 100
 _WRITERS = 16
 
 
-async def read_all(keyspace: Keyspace[T], keys: list[Key]) -> list[T | None]:
-    transport, values = keyspace.transport, []
+async def read_all(keyspace: Keyspace[T], keys: list[Key]) -> list[Lookup[T]]:
+    transport, lookups = keyspace.transport, []
     path = with_query("/v1/batch", {"quorum": transport.quorum})
     for start in range(0, len(keys), _KEYS_PER_BATCH):
         some = keys[start : start + _KEYS_PER_BATCH]
@@ -26,9 +27,8 @@ async def read_all(keyspace: Keyspace[T], keys: list[Key]) -> list[T | None]:
         for key, answer in zip(some, batch.split(len(some)), strict=True):
             if answer.status != 200 and not answer.is_absent:
                 answer = await keyspace.send(transport.call(), keyspace.get(key))
-            stored = keyspace.decoder.stored(key, answer)
-            values.append(stored.value if stored else None)
-    return values
+            lookups.append(keyspace.decoder.lookup(key, answer))
+    return lookups
 
 
 async def write_all(keyspace: Keyspace[Any], operations: Iterable[Operation]) -> None:

@@ -30,6 +30,19 @@ class Stored(Generic[T]):
 
 
 @dataclass(frozen=True)
+class Lookup(Generic[T]):
+    """The result of a read, whether or not it has found a value."""
+
+    stored: Stored[T] | None
+    unconfirmed: bool
+    """The node could not reach the key's owners. A missing key may exist, and a value may be outdated or incomplete."""
+
+    @property
+    def value(self) -> T | None:
+        return self.stored.value if self.stored else None
+
+
+@dataclass(frozen=True)
 class Sibling:
     data: bytes
     content_type: str
@@ -91,6 +104,9 @@ class Decoder(Generic[T]):
             f"{key!r} in {self.bucket} has {len(values)} siblings. Give the bucket a merge function, "
             "or set its conflict_policy to merge or last-write-wins"
         )
+
+    def lookup(self, key: Key, answer: Answer) -> Lookup[T]:
+        return Lookup(self.stored(key, answer), answer.is_unconfirmed)
 
     def stored(self, key: Key, answer: Answer) -> Stored[T] | None:
         if not (siblings := siblings_of(answer)):

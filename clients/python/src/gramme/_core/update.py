@@ -7,6 +7,7 @@ from gramme._core.operation import Key, Operation, Ttl
 from gramme._core.stored import Stored, siblings_of
 from gramme._errors import ConditionFailedError, RequestFailedError
 from gramme._transport.attempts import backoff
+from gramme._transport.confirmation import read_preferably_confirmed
 from gramme._transport.messages import Answer
 
 T = TypeVar("T")
@@ -17,10 +18,11 @@ async def update(
 ) -> T | None:
     """Reads, edits and writes a value, and starts over if another write has come between."""
     call, get, rounds = keyspace.transport.call(), keyspace.get(key), 0
+    request = get.to_request(keyspace.transport.quorum, returns_value=False)
     # A client's updates of one key take turns, but don't wait to the end for an `edit` that hangs.
     async with call.runtime.turn(("update", get.bucket, get.key, get.sort), call.timeout * 0.7):
         while True:
-            read = await keyspace.send(call, get)
+            read = await read_preferably_confirmed(keyspace.transport, call, request)
             stored = keyspace.decoder.stored(key, read)
             edited = edit(stored.value if stored else None)
             value: T | None = await edited if isawaitable(edited) else edited

@@ -11,6 +11,7 @@ from urllib.parse import quote
 from gramme._errors import RequestFailedError
 
 METADATA = "gramme-meta-"
+_UNCONFIRMED = "gramme-unconfirmed"
 JSON_BODY = {"content-type": "application/json"}
 _HEADER_OF_FIELD = {
     "contentType": "content-type",
@@ -93,6 +94,11 @@ class Answer:
         return self.problem.get("type") == "urn:gramme:problem:key-not-found"
 
     @property
+    def is_unconfirmed(self) -> bool:
+        """Whether a read was answered without the key's owners."""
+        return self.headers.get(_UNCONFIRMED) == "true" or self.problem.get("unconfirmed") is True
+
+    @property
     def is_late(self) -> bool:
         return self.problem.get("type") == "urn:gramme:problem:late-attempt"
 
@@ -124,4 +130,5 @@ class Answer:
 
     def _part(self, result: dict[str, Any]) -> Answer:
         body = result["text"].encode() if "text" in result else b64decode(result.get("base64", ""))
-        return Answer(self.url, result["status"], headers_of(result), body, result.get("problem", {}))
+        headers = headers_of(result) | ({_UNCONFIRMED: "true"} if result.get("unconfirmed") else {})
+        return Answer(self.url, result["status"], headers, body, result.get("problem", {}))

@@ -1,4 +1,5 @@
 import asyncio
+import math
 import os
 import ssl
 from collections.abc import Callable
@@ -8,7 +9,7 @@ from functools import partial
 from gramme._errors import RequestFailedError
 from gramme._transport.attempts import Attempts, Call
 from gramme._transport.connections import AsyncioConnections, BlockingConnections
-from gramme._transport.messages import Answer, Request
+from gramme._transport.messages import Answer, Request, with_query
 from gramme._transport.nodes import Nodes
 from gramme._transport.runtime import Runtime, Tasks, Threads
 
@@ -59,6 +60,14 @@ class Transport:
         urls = [node.url for node in self.nodes.order(runtime) if not node.is_silent]
         jobs = [runtime.start(partial(runtime.connections.send, url, request, call.timeout / 10)) for url in urls]
         return [answer for job in jobs if (answer := await runtime.join(job)).is_success]
+
+    async def read_at(self, call: Call, url: str, request: Request, patience: float) -> Answer:
+        """Sends a read of a key to one node, once. The answer may have any status."""
+        path = with_query(request.path, {"timeout": math.ceil(patience * 2_000 / 3)})
+        async with call.runtime.turn("requests", patience, width=_MAX_IN_FLIGHT) as has_turn:
+            if not has_turn:
+                return Answer.none(url, "not sent")
+            return await call.runtime.connections.send(url, self._with_credentials(Request("GET", path)), patience)
 
     async def close(self) -> None:
         try:

@@ -42,7 +42,9 @@ record Answer(
             "gramme-ring",
             "ring",
             "gramme-shards",
-            "shards");
+            "shards",
+            "gramme-unconfirmed",
+            "unconfirmed");
 
     /** Adds the field for a response header, whose name is in lower case. The first of repeated headers counts. */
     static void addHeader(ObjectNode fields, String name, String value) {
@@ -128,6 +130,11 @@ record Answer(
     /** Whether the key has no value. A 404 of a proxy, or for a wrong path, does not say that. */
     boolean isAbsent() {
         return status == 404 && problem("type").equals("urn:gramme:problem:key-not-found");
+    }
+
+    /** See {@link Lookup}. */
+    boolean isUnconfirmed() {
+        return fields.path("unconfirmed").asBoolean() || problem("unconfirmed").equals("true");
     }
 
     /** Whether a node has refused this copy of a write because of its {@link WriteDates}. */

@@ -59,6 +59,16 @@ public class AsyncBucket<T> {
         return calls.start(tasks.getAll(keys));
     }
 
+    /** See {@link Bucket#lookup}. */
+    public CompletionStage<Lookup<T>> lookup(String key) {
+        return calls.start(tasks.lookup(key));
+    }
+
+    /** See {@link Bucket#lookupAll}. */
+    public CompletionStage<Map<String, Lookup<T>>> lookupAll(Collection<String> keys) {
+        return calls.start(tasks.lookupAll(keys));
+    }
+
     /** See {@link Bucket#put}. */
     public CompletionStage<Void> put(String key, T value) {
         return calls.start(tasks.put(key, value));

@@ -76,6 +76,16 @@ public class Bucket<T> {
         return calls.block(tasks.getAll(keys));
     }
 
+    /** Does a {@link #read}, and also tells whether the key's owners have confirmed the result. */
+    public Lookup<T> lookup(String key) {
+        return calls.block(tasks.lookup(key));
+    }
+
+    /** Does a {@link #lookup} for each key, in batches. The result has all keys, in the given order. */
+    public Map<String, Lookup<T>> lookupAll(Collection<String> keys) {
+        return calls.block(tasks.lookupAll(keys));
+    }
+
     /**
      * Replaces the key's value, expiry and metadata. If the new value depends on the old one, use {@link #update}
      * instead.
@@ -113,6 +123,8 @@ public class Bucket<T> {
      * must have no side effects, and must not modify {@code initial}. Elsewhere the bucket's conflict policy decides:
      * in a {@code merge} bucket, ten concurrent updates that each add 1 may add only 1. Count with {@link #patch} and
      * {@link Change#increment}.
+     *
+     * <p>If the read is {@linkplain Lookup unconfirmed}, it asks other nodes for about a second before it goes on.
      */
     public T update(String key, T initial, UnaryOperator<T> function) {
         return calls.block(tasks.update(key, initial, function));

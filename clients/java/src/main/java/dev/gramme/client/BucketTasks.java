@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -55,23 +56,40 @@ final class BucketTasks<T> {
     Task<Optional<Stored<T>>> read(String key) {
         return task(
                 "read",
-                call -> fetch(call, key).thenApply(read -> {
-                    Siblings found = Siblings.of(read);
-                    return value(key, read)
-                            .map(value -> new Stored<>(
-                                    value, found.expires(), found.metadata(), found.latest("contentType")));
-                }));
+                call -> fetch(call, key).thenApply(read -> lookupOf(key, read).stored()));
     }
 
-    Task<Map<String, T>> getAll(Collection<String> given) {
+    Task<Lookup<T>> lookup(String key) {
+        return task("lookup", call -> fetch(call, key).thenApply(read -> lookupOf(key, read)));
+    }
+
+    private Lookup<T> lookupOf(String key, Answer read) {
+        Siblings found = Siblings.of(read);
+        return new Lookup<>(
+                value(key, read)
+                        .map(value ->
+                                new Stored<>(value, found.expires(), found.metadata(), found.latest("contentType"))),
+                read.isUnconfirmed());
+    }
+
+    Task<Map<String, T>> getAll(Collection<String> keys) {
+        return readAll("getAll", keys, this::value);
+    }
+
+    Task<Map<String, Lookup<T>>> lookupAll(Collection<String> keys) {
+        return readAll("lookupAll", keys, (key, read) -> Optional.of(lookupOf(key, read)));
+    }
+
+    private <R> Task<Map<String, R>> readAll(
+            String name, Collection<String> given, BiFunction<String, Answer, Optional<R>> decode) {
         List<String> keys = List.copyOf(given);
-        return task("getAll", call -> {
+        return task(name, call -> {
             List<Operation> gets =
                     keys.stream().map(key -> view.operation("get", key)).toList();
             return requests.runAll(call, gets).thenApply(all -> {
                 Iterator<Answer> answers = all.iterator();
-                Map<String, T> found = new LinkedHashMap<>();
-                keys.forEach(key -> value(key, answers.next()).ifPresent(value -> found.put(key, value)));
+                Map<String, R> found = new LinkedHashMap<>();
+                keys.forEach(key -> decode.apply(key, answers.next()).ifPresent(value -> found.put(key, value)));
                 return found;
             });
         });
@@ -138,7 +156,10 @@ final class BucketTasks<T> {
 
     private CompletableFuture<T> update(
             Call call, String key, Function<Optional<T>, T> function, int round, long endNanos) {
-        return fetch(call, key).thenCompose(read -> {
+        Operation get = view.operation("get", key);
+        CompletableFuture<Answer> found =
+                run(call, get).thenCompose(first -> Confirmation.of(first, call, requests, get));
+        return found.thenCompose(read -> {
             Edit<T> edit = new Edit<>(view, key, Siblings.of(read));
             T changed = function.apply(edit.value());
             JsonNode context = read.fields().get("context");

@@ -101,6 +101,24 @@ final class Requests {
         }
     }
 
+    List<String> nodesFor(Operation get) {
+        return router.order(get.path(), false);
+    }
+
+    /** A {@link #probe} for a value, which counts towards the limit on asynchronous calls. */
+    CompletableFuture<Answer> getAt(Call call, String node, Operation get, long patienceNanos) {
+        String path = get.asRequest(timeout(patienceNanos) + quorum).path();
+        if (call.isBlocking()) {
+            return probe(call, node, path, patienceNanos);
+        }
+        CompletableFuture<Boolean> hasSlot = asyncSlots.acquire(patienceNanos);
+        return call.await(hasSlot, () -> false)
+                .thenCompose(isAdmitted -> isAdmitted
+                        ? probe(call, node, path, patienceNanos)
+                        : completedFuture(Answer.none(node, false, "not sent")))
+                .whenComplete((answer, failure) -> release(hasSlot));
+    }
+
     /** See {@link Attempts#outcome} for the last parameter. */
     CompletableFuture<Answer> write(Call call, Request request, boolean remembersRefusals) {
         return send(call, request, Routing.Copies.NONE, remembersRefusals);
@@ -253,12 +271,14 @@ final class Requests {
                                         .refuse(
                                                 "not sent, because " + MAX_ASYNC_IN_FLIGHT
                                                         + " earlier calls were in flight until the timeout. Start fewer calls at a time"))
-                .whenComplete((ended, failure) -> {
-                    hasSlot.complete(false);
-                    if (hasSlot.join()) {
-                        asyncSlots.release();
-                    }
-                });
+                .whenComplete((ended, failure) -> release(hasSlot));
+    }
+
+    private void release(CompletableFuture<Boolean> hasSlot) {
+        hasSlot.complete(false);
+        if (hasSlot.join()) {
+            asyncSlots.release();
+        }
     }
 
     private CompletableFuture<List<Answer>> ask(

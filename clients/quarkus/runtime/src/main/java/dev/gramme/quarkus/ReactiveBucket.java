@@ -4,6 +4,7 @@ import dev.gramme.client.AsyncBucket;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Change;
 import dev.gramme.client.Lease;
+import dev.gramme.client.Lookup;
 import dev.gramme.client.Range;
 import dev.gramme.client.Stored;
 import dev.gramme.quarkus.runtime.CallerContext;
@@ -54,6 +55,14 @@ public class ReactiveBucket<T> {
 
     public Uni<Map<String, T>> getAll(Collection<String> keys) {
         return CallerContext.uni(() -> bucket.getAll(keys));
+    }
+
+    public Uni<Lookup<T>> lookup(String key) {
+        return CallerContext.uni(() -> bucket.lookup(key));
+    }
+
+    public Uni<Map<String, Lookup<T>>> lookupAll(Collection<String> keys) {
+        return CallerContext.uni(() -> bucket.lookupAll(keys));
     }
 
     public Uni<Void> put(String key, T value) {

@@ -2,6 +2,7 @@ package dev.gramme.quarkus.deployment;
 
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Feed;
+import dev.gramme.client.Lookup;
 import dev.gramme.client.RateLimiter;
 import dev.gramme.client.Stored;
 import dev.gramme.quarkus.GrammeBucket;
@@ -87,7 +88,7 @@ class GrammeProcessor {
     @BuildStep
     ReflectiveClassBuildItem results() {
         return ReflectiveClassBuildItem.builder(
-                        Feed.Event.class, Bucket.Entry.class, Stored.class, RateLimiter.Decision.class)
+                        Feed.Event.class, Bucket.Entry.class, Stored.class, Lookup.class, RateLimiter.Decision.class)
                 .methods()
                 .fields()
                 .build();
