@@ -45,7 +45,7 @@ public record RestoreResult(
     public record Lost(int partition, long records, boolean whole, Map<String, Long> buckets, List<String> causes) {}
 
     /**
-     * The keys that show something other than the backup's value.
+     * The keys that show something other than the backup's value, or that the restore has revived.
      *
      * @param reasons the number of keys for each {@link KeptKey#reason}
      * @param first the first few keys

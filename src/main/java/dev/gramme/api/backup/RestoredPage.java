@@ -18,7 +18,8 @@ public record RestoredPage(
 
         @Schema(
                 description =
-                        "With `check=true`, the keys that do not show the page's value. Absent if there are none.")
+                        "With `check=true`, the keys that do not show the page's value, or show it in spite of a delete."
+                                + " Absent if there are none.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         @Nullable
         List<KeptKey> kept) {}

@@ -105,8 +105,8 @@ public final class RestoreCommand extends ClientCommand {
     @Option(
             names = "--kept",
             paramLabel = "FILE",
-            description = "File for the list of keys that keep another value than the backup's (default: a new file in"
-                    + " the backup's directory).")
+            description = "File for the list of keys that keep another value than the backup's, or whose delete"
+                    + " is undone (default: a new file in the backup's directory).")
     private @Nullable Path keptFile;
 
     @Option(

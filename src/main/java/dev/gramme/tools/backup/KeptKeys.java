@@ -18,20 +18,22 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The report of the keys that a restore has left with the cluster's value instead of the backup's, for example because
- * they were written since the backup. The nodes name these keys when {@link ParallelRestore} has them read the states
- * back.
+ * they were written since the backup, and of the deleted keys that it has revived. The nodes name these keys when
+ * {@link ParallelRestore} has them read the states back.
  *
  * <p>There may be very many, so they go to a file, one JSON object per line. Only the counts and the first few stay in
  * memory, for the summary. Thread-safe.
  */
 public final class KeptKeys implements Closeable {
     private static final int SHOWN = 10;
+    private static final String REVIVED = "revived";
 
     private final SortedMap<String, Long> reasons = new TreeMap<>();
     private final List<KeptKey> first = new ArrayList<>();
@@ -96,12 +98,21 @@ public final class KeptKeys implements Closeable {
         if (kept.keys() == 0) {
             return "";
         }
-        String reasons = kept.reasons().entrySet().stream()
-                .map(each -> each.getValue() + " " + each.getKey())
-                .collect(Collectors.joining(", "));
-        return Units.count(kept.keys(), "key") + " kept the cluster's version instead of the " + source + "'s ("
-                + reasons
-                + "):\n"
+        long revived = kept.reasons().getOrDefault(REVIVED, 0L);
+        StringJoiner summary = new StringJoiner(", and ", "", ":\n");
+        if (kept.keys() > revived) {
+            String reasons = kept.reasons().entrySet().stream()
+                    .filter(each -> !each.getKey().equals(REVIVED))
+                    .map(each -> each.getValue() + " " + each.getKey())
+                    .collect(Collectors.joining(", "));
+            summary.add(Units.count(kept.keys() - revived, "key") + " kept the cluster's version instead of the "
+                    + source + "'s (" + reasons + ")");
+        }
+        if (revived > 0) {
+            summary.add("the " + source + " revived " + Units.count(revived, "deleted key")
+                    + ", which you may want to delete again");
+        }
+        return summary
                 + kept.first().stream().map(KeptKeys::line).collect(Collectors.joining())
                 + "The full list is in " + kept.file() + "\n";
     }

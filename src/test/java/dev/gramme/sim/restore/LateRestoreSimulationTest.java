@@ -12,6 +12,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.restore.KeptValue;
 import dev.gramme.protocol.backup.restore.PartitionChoice;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
@@ -92,7 +93,7 @@ class LateRestoreSimulationTest {
                 .toList();
         assertThat(covered).as("the keys with reused dots").isNotEmpty();
 
-        assertThat(restore(backup)).containsAll(covered).isSubsetOf(keys.subList(0, 8));
+        assertThat(restore(backup)).map(KeptValue::key).containsAll(covered).isSubsetOf(keys.subList(0, 8));
 
         assertThat(keys.subList(0, 6)).map(client::read).containsOnly("{\"n\":50}");
         assertThat(keys.subList(6, 8))
@@ -100,6 +101,30 @@ class LateRestoreSimulationTest {
                 .map(client::read)
                 .allMatch(String::isEmpty);
         assertThat(keys.subList(8, 12)).map(client::read).containsOnly("{\"n\":4}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SIBLINGS, REVIVED", "MERGE, REVIVED", "LAST_WRITE_WINS, DELETED"})
+    void a_delete_that_never_saw_the_backups_version_is_reported(ConflictPolicy policy, KeptValue.Reason reason) {
+        Randomness dice = new Randomness(5);
+        start(SimCluster.forCosts(dice, Tampering.NONE, new Trace(null)), dice);
+        client.set(BucketProperties.builder("orders").policy(policy).build());
+        Key changed = keys.get(0);
+        Key unchanged = keys.get(1);
+        write(keys, value(0));
+        whileStopped(SimNode::snapshotDisk);
+        write(List.of(changed, keys.get(2)), value(1));
+        List<Message.KeyState> backup = client.backUp();
+        whileStopped(node -> {
+            node.rollBackDisk(Witnesses.UNCERTAIN);
+            node.deleteShutdownMark();
+        });
+        write(List.of(changed, unchanged), Content.delete());
+
+        assertThat(restore(backup))
+                .containsExactlyInAnyOrder(
+                        new KeptValue(changed, reason), new KeptValue(unchanged, KeptValue.Reason.DELETED));
+        assertThat(client.read(changed)).isEqualTo(reason == KeptValue.Reason.REVIVED ? "{\"n\":1}" : "");
     }
 
     @Test
@@ -161,13 +186,13 @@ class LateRestoreSimulationTest {
     }
 
     /** Returns the keys that are reported as kept. */
-    private List<Key> restore(List<Message.KeyState> backup) {
-        List<Key> kept = new ArrayList<>();
+    private List<KeptValue> restore(List<Message.KeyState> backup) {
+        List<KeptValue> kept = new ArrayList<>();
         for (boolean isCheck : List.of(false, true)) {
             for (Message.KeyState state : backup) {
                 RestoreOutcome outcome = client.restore(new RestoreOptions(PurgeFence.NONE, false, isCheck), state);
                 assertThat(outcome.isRestored()).as(outcome.detail()).isTrue();
-                outcome.kept().forEach(each -> kept.add(each.key()));
+                kept.addAll(outcome.kept());
             }
             client.settle();
         }

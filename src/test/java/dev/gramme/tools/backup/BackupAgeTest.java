@@ -523,7 +523,8 @@ class BackupAgeTest {
         runThisVersion(0, 0);
         List<KeptKey> kept = IntStream.range(0, 500)
                 .mapToObj(i -> new KeptKey(
-                        KeyName.of("b", Bytes.utf8("k" + i).array(), new byte[0]), i == 499 ? "older" : "newer"))
+                        KeyName.of("b", Bytes.utf8("k" + i).array(), new byte[0]),
+                        i == 499 ? "older" : i == 498 ? "revived" : "newer"))
                 .toList();
         checkReply = Reply.json(Json.pretty(new RestoredPage(500, kept)));
         progress(manifest).done(manifest.files().getFirst().file());
@@ -538,7 +539,7 @@ class BackupAgeTest {
         assertThat(Files.readAllLines(Path.of(result.file()))).hasSize(500);
         Path named = directory.resolve("named");
         assertThat(restore("--kept", named.toString()).out())
-                .contains("499 newer, 1 older", "b/k9: newer")
+                .contains("499 keys kept", "(498 newer, 1 older)", "revived 1 deleted key", "b/k9: newer")
                 .doesNotContain("k10");
         assertThat(named).hasSameTextualContentAs(Path.of(result.file()));
         assertThat(restore("--kept", directory.toString()).err()).contains("is not a regular file");

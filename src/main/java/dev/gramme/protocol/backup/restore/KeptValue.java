@@ -4,6 +4,7 @@ import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.strong.RestoredVersions;
@@ -12,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A key that shows something other than the backup's value after a restore. A restore merges and does not overwrite, so
- * that is no failure, but it is reported to the operator.
+ * A key that shows something other than the backup's value after a restore, or whose delete the restore has undone. A
+ * restore merges and does not overwrite, so neither is a failure, but both are reported to the operator.
  */
 public record KeptValue(Key key, Reason reason) {
-    /** The thing that the key shows instead. */
+    /** What the key shows. */
     public enum Reason {
         /** A write that the backup lacks. */
         NEWER,
@@ -26,13 +27,15 @@ public record KeptValue(Key key, Reason reason) {
          * An earlier version of a strong key. The restore kept it because the backup's later version could be a write
          * that reached one replica but was never accepted by a majority.
          */
-        OLDER
+        OLDER,
+        /** A value of the backup, although the key was deleted. The delete never saw that value, so it loses. */
+        REVIVED
     }
 
     /**
      * Compares a state of the backup with the one that a read has found after the restore.
      *
-     * @return empty if readers see the backup's values, even with further siblings, or if neither has a value
+     * @return empty if readers see the backup's values, even beside further values, or if neither has a value
      */
     public static Optional<KeptValue> of(
             Message.KeyState keyState, VersionSet found, ConflictPolicy policy, long wallMillis) {
@@ -41,6 +44,9 @@ public record KeptValue(Key key, Reason reason) {
         }
         List<Bytes> backedUp = values(keyState.state(), policy, wallMillis);
         List<Bytes> shown = values(found, policy, wallMillis);
+        if (!shown.isEmpty() && isDeletedWithout(keyState.state(), found, policy, wallMillis)) {
+            return Optional.of(new KeptValue(keyState.key(), Reason.REVIVED));
+        }
         if (backedUp.isEmpty() ? shown.isEmpty() : shown.containsAll(backedUp)) {
             return Optional.empty();
         }
@@ -48,6 +54,17 @@ public record KeptValue(Key key, Reason reason) {
             return Optional.of(new KeptValue(keyState.key(), Reason.OLDER));
         }
         return Optional.of(new KeptValue(keyState.key(), shown.isEmpty() ? Reason.DELETED : Reason.NEWER));
+    }
+
+    /** Goes by the merged state and not by the one before, so that a resumed restore reports the key too. */
+    private static boolean isDeletedWithout(
+            VersionSet backedUp, VersionSet found, ConflictPolicy policy, long wallMillis) {
+        List<Version> others = found.siblings().stream()
+                .filter(version -> !backedUp.context().covers(version.dot()))
+                .toList();
+        return others.stream().anyMatch(version -> version.content().tombstone())
+                && values(new VersionSet(found.context(), others), policy, wallMillis)
+                        .isEmpty();
     }
 
     private static long writtenTime(VersionSet state) {
