@@ -34,6 +34,8 @@ public enum Feature {
     RECREATED_TABLES,
     /** A bucket is emptied and becomes strong, and a member hears of that late. */
     EMPTIED_BUCKET,
+    /** The last-write-wins bucket has a strict quorum, and other buckets change theirs. */
+    STRICT_BUCKETS,
     RECORDS,
     INDEXES,
     /** One bucket has a change stream. */

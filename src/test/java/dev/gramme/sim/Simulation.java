@@ -222,7 +222,7 @@ public final class Simulation {
                             BucketProperties.builder(bucket)
                                     .policy(policy)
                                     .quorums(quorum, quorum)
-                                    .quorum(cluster.quorums().drawFor(policy))
+                                    .quorum(cluster.quorums().typeFor(policy))
                                     .build()));
         }
     }

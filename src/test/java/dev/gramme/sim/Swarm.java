@@ -179,7 +179,7 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, LATE_TIMERS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS ->
                 Formats.FIRST;
-            case RARE_TICKS, FEW_PARTITIONS -> Formats.FIRST;
+            case RARE_TICKS, FEW_PARTITIONS, STRICT_BUCKETS -> Formats.FIRST;
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;

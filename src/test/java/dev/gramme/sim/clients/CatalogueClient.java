@@ -10,7 +10,6 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.TableAgreement;
-import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
@@ -89,12 +88,10 @@ public final class CatalogueClient {
     /** As in a REST request, the other properties are those that the node knows. */
     private void setProperty(NodeProcess process, String bucket) {
         BucketProperties known = catalogueOf(process).getOrDefault(bucket, defaults(bucket));
-        BucketProperty<?> named = random.pick(List.of(
-                BucketProperty.POLICY,
-                BucketProperty.R,
-                BucketProperty.TTL,
-                BucketProperty.INDEXES,
-                BucketProperty.QUORUM));
+        BucketProperty<?> named = cluster.quorums().mayBeStrict() && random.chance(0.4)
+                ? BucketProperty.QUORUM
+                : random.pick(
+                        List.of(BucketProperty.POLICY, BucketProperty.R, BucketProperty.TTL, BucketProperty.INDEXES));
         List<Index> indexes = List.of(Index.of("by" + random.below(3), List.of("/city")));
         BucketProperties asked = BucketProperties.builder(bucket)
                 .policy(
@@ -107,7 +104,10 @@ public final class CatalogueClient {
                                 : known.r(),
                         known.w())
                 .ttlSeconds(named.equals(BucketProperty.TTL) ? ++changes : known.ttlSeconds())
-                .quorum(named.equals(BucketProperty.QUORUM) ? pickQuorum() : known.quorum())
+                .quorum(
+                        named.equals(BucketProperty.QUORUM)
+                                ? random.pick(List.of(BucketQuorum.values()))
+                                : known.quorum())
                 .build()
                 .with(named.equals(BucketProperty.INDEXES) ? Indexes.of(indexes) : known.indexes());
         process.changeBuckets(request -> new ControlEvent.SetBucket(request, asked, Set.of(named)), answer -> {
@@ -119,12 +119,6 @@ public final class CatalogueClient {
                         cluster.timeline().nowNanos());
             }
         });
-    }
-
-    private BucketQuorum pickQuorum() {
-        return cluster.olderVersions().allUnderstand(Formats.STRICT_BUCKETS) && random.chance(0.5)
-                ? BucketQuorum.STRICT
-                : random.pick(List.of(BucketQuorum.SLOPPY, BucketQuorum.LOCAL));
     }
 
     private void changeTable(NodeProcess process, String table) {

@@ -13,6 +13,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
+import dev.gramme.sim.Feature;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Bucket;
 import java.util.Objects;
@@ -32,13 +33,14 @@ public record ClientQuorums(SimCluster cluster) {
         return areNumbers() ? cluster.bucketQuorum() : BucketProperties.DEFAULT_QUORUM;
     }
 
-    /** Draws the quorum type with which a bucket is set up. */
-    public BucketQuorum drawFor(ConflictPolicy policy) {
-        return policy == ConflictPolicy.LAST_WRITE_WINS
-                        && cluster.olderVersions().allUnderstand(Formats.STRICT_BUCKETS)
-                        && cluster.random().fork("bucket quorum").chance(0.15)
-                ? BucketQuorum.STRICT
-                : BucketQuorum.SLOPPY;
+    /** Returns the quorum type with which a bucket is set up. */
+    public BucketQuorum typeFor(ConflictPolicy policy) {
+        return policy == ConflictPolicy.LAST_WRITE_WINS && mayBeStrict() ? BucketQuorum.STRICT : BucketQuorum.SLOPPY;
+    }
+
+    boolean mayBeStrict() {
+        return cluster.scenario().has(Feature.STRICT_BUCKETS)
+                && cluster.olderVersions().allUnderstand(Formats.STRICT_BUCKETS);
     }
 
     /** Gives a request that has chosen no stricter quorum that of its bucket, as the asked node knows it. */
