@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import dev.gramme.protocol.replica.DerivedReads;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param slowReads null if the loops read for themselves, which takes no time
  */
-public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements SearchingStore {
+public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements DerivedReads, SearchingStore {
     public SimStore(SimNode node) {
         this(node, null);
     }

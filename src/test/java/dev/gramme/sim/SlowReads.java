@@ -57,9 +57,9 @@ final class SlowReads {
         }
     }
 
-    /** One state in ten counts as large. */
+    /** One state in ten counts as large, whatever its size. */
     ReplicaStore.@Nullable Fetched fetched(int partition, int generation, Key key, VersionSet state, int maxBytes) {
-        if (maxBytes < Integer.MAX_VALUE && random.chance(0.1)) {
+        if (maxBytes < Integer.MAX_VALUE && (random.chance(0.1) || StateCodec.sizeHint(state) > maxBytes)) {
             return null;
         }
         keepLastFetched = () -> {

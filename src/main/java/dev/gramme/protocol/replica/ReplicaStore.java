@@ -10,7 +10,6 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,40 +29,27 @@ public interface ReplicaStore {
     VersionSet read(int partition, Key key);
 
     /** Returns the digest of the key's state, if possible without reading its values; 0 if there is no state. */
-    default long digest(int partition, Key key) {
-        VersionSet state = read(partition, key);
-        return state.isEmpty() ? 0 : StateDigest.of(state);
-    }
+    long digest(int partition, Key key);
 
     /** Returns {@link StateDigest#of} the state. A store may know it, if it has just read this state. */
-    default long digestOf(int partition, VersionSet state) {
-        return StateDigest.of(state);
-    }
+    long digestOf(int partition, VersionSet state);
 
     /**
      * Whether {@link #read} surely returns this key's state without waiting for the disk, for the rest of this event.
      */
-    default boolean isInMemory(int partition, Key key) {
-        return false;
-    }
+    boolean isInMemory(int partition, Key key);
 
     /** Like {@link #read}, but neither uses nor fills the loop's cache. */
-    default VersionSet readUncached(int partition, Key key) {
-        return read(partition, key);
-    }
+    VersionSet readUncached(int partition, Key key);
 
     /**
      * Whether some of the partition may be on the disk alone. If not, its loop reads it without the help of other
      * threads.
      */
-    default boolean hasFile(int partition) {
-        return false;
-    }
+    boolean hasFile(int partition);
 
     /** A number that changes when the partition is dropped or loses data, and when a drop is undone. */
-    default int generation(int partition) {
-        return 0;
-    }
+    int generation(int partition);
 
     /**
      * A state that another thread has read for the loop.
@@ -80,14 +66,10 @@ public interface ReplicaStore {
      * @return null if the state is larger than {@code maxBytes}
      * @throws StoreBrokenException as {@link #read}
      */
-    default @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
-        return new Fetched(0, () -> {});
-    }
+    @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes);
 
     /** Reads small states in key order, on any thread. The loop runs the result, as {@link Candidates#keep}. */
-    default Runnable fetchAll(int partition, List<Key> keys) {
-        return () -> {};
-    }
+    Runnable fetchAll(int partition, List<Key> keys);
 
     /**
      * The smallest size that counts for an entry of a page. Each key is looked up and merged within one event, while
@@ -130,25 +112,13 @@ public interface ReplicaStore {
     }
 
     /** As {@link #scan}, but returns only the digests, which a store may know without reading the states. */
-    default OwnedStates.Page scanDigests(int partition, @Nullable Key after, @Nullable Key until, int maxBytes) {
-        return scan(partition, after, until, maxBytes, LEAST_ENTRY_BYTES).withDigests(false);
-    }
+    OwnedStates.Page scanDigests(int partition, @Nullable Key after, @Nullable Key until, int maxBytes);
 
     /** As {@link #scan}, but may leave out records. */
-    default Page scanPlain(int partition, @Nullable Key after, int maxBytes) {
-        return scan(partition, after, maxBytes);
-    }
+    Page scanPlain(int partition, @Nullable Key after, int maxBytes);
 
-    /** As {@link #scan}, but returns only records, in the order of their names. The default suits a store in memory. */
-    default Page scanRecords(int partition, int partitions, @Nullable Key after, int maxBytes) {
-        List<Entry> records = scan(partition, null, Integer.MAX_VALUE).entries().stream()
-                .filter(entry ->
-                        entry.key().isRecord() && (after == null || Key.BY_NAME.compare(entry.key(), after) > 0))
-                .sorted(Comparator.comparing(Entry::key, Key.BY_NAME))
-                .toList();
-        int count = Math.min(records.size(), Math.ceilDiv(maxBytes, LEAST_ENTRY_BYTES));
-        return new Page(records.subList(0, count), count == records.size());
-    }
+    /** As {@link #scan}, but returns only records, in the order of their names. */
+    Page scanRecords(int partition, int partitions, @Nullable Key after, int maxBytes);
 
     /**
      * A page of a search that skips most keys. It may have keys that are not wanted, or none at all. Values that had
@@ -222,19 +192,13 @@ public interface ReplicaStore {
      */
     PurgeFence restoreFence(int partition);
 
-    default UnreadableFiles unreadableFiles() {
-        return UnreadableFiles.NONE;
-    }
+    UnreadableFiles unreadableFiles();
 
-    default BulkStore bulk() {
-        return BulkStore.NONE;
-    }
+    BulkStore bulk();
 
     /** Whether the disk accepts writes now. */
     boolean isWritable();
 
     /** Whether the disk accepts writes that free space. A full one still does, from its {@link DiskReserve}. */
-    default boolean takesDeletes() {
-        return isWritable();
-    }
+    boolean takesDeletes();
 }

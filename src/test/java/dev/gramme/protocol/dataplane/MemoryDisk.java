@@ -1,5 +1,7 @@
 package dev.gramme.protocol.dataplane;
 
+import dev.gramme.protocol.replica.DerivedReads;
+import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
@@ -32,13 +34,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** One node's storage in memory: its states, hints and dots. */
-public final class MemoryDisk implements SearchingStore, DotSource {
+public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource {
     public final SortedMap<Key, VersionSet> owned = new TreeMap<>();
     private final SortedMap<Integer, SortedMap<Key, VersionSet>> byPartition = new TreeMap<>();
     public final SortedMap<NodeId, SortedMap<Key, Hint>> hints = new TreeMap<>();
     private final SortedMap<Integer, PurgeFence> epochs = new TreeMap<>();
     private final SortedMap<Integer, PurgeFence> promises = new TreeMap<>();
     private final SortedMap<Integer, PurgeFence> restoreFences = new TreeMap<>();
+    private final SortedMap<Integer, Integer> generations = new TreeMap<>();
     public final InMemoryIncompletePartitions losses = new InMemoryIncompletePartitions();
     public boolean writable = true;
     public boolean hasReserve;
@@ -122,7 +125,14 @@ public final class MemoryDisk implements SearchingStore, DotSource {
             dropped.keySet().forEach(owned::remove);
         }
         epochs.remove(partition);
-    }
+generations.merge(partition, 1, Integer::sum);
+}
+
+@Override
+public int generation(int partition) { return generations.getOrDefault(partition, 0); }
+
+@Override
+public UnreadableFiles unreadableFiles() { return UnreadableFiles.NONE; }
 
     @Override
     public VersionSet read(int partition, Key key) {

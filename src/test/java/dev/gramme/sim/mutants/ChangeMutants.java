@@ -345,7 +345,7 @@ final class ChangeMutants {
     static final class PurgesUnsentChanges implements Tampering {
         @Override
         public ReplicaStore store(NodeId self, ReplicaStore store) {
-            return new DelegatingStore(store) {
+            return new DelegatingStore.OfStates(store) {
                 @Override
                 public VersionSet read(int partition, Key key) {
                     VersionSet state = super.read(partition, key);

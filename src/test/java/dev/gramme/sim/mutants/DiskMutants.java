@@ -48,7 +48,7 @@ final class DiskMutants {
     record SetsFilesAsideAlone() implements Tampering {
         @Override
         public ReplicaStore store(NodeId self, ReplicaStore store) {
-            return new DelegatingStore(store) {
+            return new DelegatingStore.OfStates(store) {
                 @Override
                 public VersionSet read(int partition, Key key) {
                     try {

@@ -185,7 +185,7 @@ final class DocumentMutants {
     }
 
     private static ReplicaStore documentsFrom(ReplicaStore store, UnaryOperator<VersionSet> change) {
-        return new DelegatingStore(store) {
+        return new DelegatingStore.OfStates(store) {
             @Override
             public VersionSet read(int partition, Key key) {
                 VersionSet state = super.read(partition, key);

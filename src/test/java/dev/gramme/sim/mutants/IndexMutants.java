@@ -93,7 +93,7 @@ final class IndexMutants {
     static final class BuildsNothing implements Tampering {
         @Override
         public ReplicaStore store(NodeId self, ReplicaStore store) {
-            return new DelegatingStore(store) {
+            return new DelegatingStore.OfListings(store) {
                 @Override
                 public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
                     return Entries.isHidden(range.bucket())

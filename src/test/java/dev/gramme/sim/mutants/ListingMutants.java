@@ -40,7 +40,7 @@ final class ListingMutants {
     static final class ListsTombstones implements Tampering {
         @Override
         public ReplicaStore store(NodeId self, ReplicaStore store) {
-            return new DelegatingStore(store) {
+            return new DelegatingStore.OfListings(store) {
                 @Override
                 public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
                     TreeSet<FullName> names = new TreeSet<>(range.order());
@@ -61,7 +61,7 @@ final class ListingMutants {
     static final class CutsListingsShort implements Tampering {
         @Override
         public ReplicaStore store(NodeId self, ReplicaStore store) {
-            return new DelegatingStore(store) {
+            return new DelegatingStore.OfListings(store) {
                 @Override
                 public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
                     return new KeyPage(

@@ -20,7 +20,7 @@ final class RecordMutants {
     static final class TrustsTheFirstOwner implements Tampering {
         @Override
         public ReplicaStore store(NodeId self, ReplicaStore store) {
-            return new DelegatingStore(store) {
+            return new DelegatingStore.OfListings(store) {
                 @Override
                 public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
                     KeyPage page = super.list(partition, range, maxKeys, withStates, wallMillis);
@@ -38,7 +38,7 @@ final class RecordMutants {
     static final class PagesOnlyForwards implements Tampering {
         @Override
         public ReplicaStore store(NodeId self, ReplicaStore store) {
-            return new DelegatingStore(store) {
+            return new DelegatingStore.OfListings(store) {
                 @Override
                 public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
                     KeyRange forwards = new KeyRange(

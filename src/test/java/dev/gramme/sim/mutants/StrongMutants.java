@@ -87,7 +87,7 @@ final class StrongMutants {
     }
 
     private static ReplicaStore registersFrom(ReplicaStore store, UnaryOperator<Register> change) {
-        return new DelegatingStore(store) {
+        return new DelegatingStore.OfStates(store) {
             @Override
             public VersionSet read(int partition, Key key) {
                 VersionSet state = super.read(partition, key);

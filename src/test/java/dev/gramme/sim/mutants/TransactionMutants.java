@@ -210,7 +210,7 @@ public final class TransactionMutants {
     }
 
     private static ReplicaStore changingLocked(ReplicaStore store, UnaryOperator<VersionSet> change) {
-        return new DelegatingStore(store) {
+        return new DelegatingStore.OfStates(store) {
             @Override
             public VersionSet read(int partition, Key key) {
                 VersionSet state = super.read(partition, key);
