@@ -3,13 +3,11 @@ package dev.gramme.runtime;
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.metrics.NodeMetrics;
-import dev.gramme.storage.directory.AtomicFile;
-import dev.gramme.storage.directory.DataDirectory;
+import dev.gramme.storage.directory.SmallFile;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +22,16 @@ final class BackupAge {
 
     private record Report(long endedSeconds, long overdueAfterSeconds) {}
 
-    private final Path file;
+    private final SmallFile file;
     private final Vertx vertx;
     private volatile @Nullable Report report;
 
-    BackupAge(Path dataDirectory, Vertx vertx) {
-        this.file = dataDirectory.resolve(DataDirectory.LAST_BACKUP);
+    BackupAge(SmallFile file, Vertx vertx) {
+        this.file = file;
         this.vertx = vertx;
         try {
-            String[] fields = Files.readString(file).strip().split(" ", -1);
+            String[] fields =
+                    Files.readString(file.path()).lines().findFirst().orElse("").split(" ", -1);
             report = fields.length == 2 ? new Report(Long.parseLong(fields[0]), Long.parseLong(fields[1])) : null;
         } catch (IOException | NumberFormatException missingOrDamaged) {
             // The next backup reports again.
@@ -50,10 +49,8 @@ final class BackupAge {
 
     private void save(Report saved) {
         try {
-            AtomicFile.write(
-                    file,
-                    Bytes.utf8(saved.endedSeconds + " " + saved.overdueAfterSeconds + "\n")
-                            .array());
+            file.write(Bytes.utf8(saved.endedSeconds + " " + saved.overdueAfterSeconds + "\n")
+                    .array());
         } catch (IOException e) {
             LOG.log(System.Logger.Level.WARNING, "can''t save the time of the last backup: {0}", e.toString());
         }

@@ -157,7 +157,7 @@ final class NodeParts {
                 settings.names(),
                 addresses -> control.execute(new ControlEvent.SeedsResolved(addresses)));
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
-        backupAge = new BackupAge(dataDirectory, vertx);
+        backupAge = new BackupAge(storage.lastBackupFile(), vertx);
         storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
         environment.onNewView(storageWatch::logRebuild);
         following = Optional.ofNullable(settings.followed())

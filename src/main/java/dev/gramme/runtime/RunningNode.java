@@ -77,6 +77,7 @@ final class RunningNode {
                 node.storageChanged();
             }
             parts.registerMetrics(metrics);
+            storage.watchFiles();
             return node;
         } catch (RuntimeException e) {
             storage.close();

@@ -370,7 +370,7 @@ final class Checkpoint {
 
     private void dropSegments(long before) throws IOException {
         for (LogRecovery.Segment segment : writer.takeBefore(before)) {
-            if (damagedSegments.contains(segment.file())) {
+            if (damagedSegments.contains(segment.file()) && Disk.exists(segment.file())) {
                 context.directory().quarantine().move(segment.file());
             } else {
                 writer.reuse(segment);

@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.DamagedFileException;
+import dev.gramme.storage.directory.SmallFile;
 import dev.gramme.storage.file.StateFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ public record CheckpointFile(
         return new CheckpointFile(needed, all, true, purgedFences, promisedFences, restoreFences);
     }
 
-    void write(Path file) throws IOException {
+    void write(SmallFile file) throws IOException {
         ByteWriter out =
                 new ByteWriter(16 + 16 * (3 * fileVersions.size() + purgedFences.size() + promisedFences.size()));
         out.u8(FORMAT).varint(needed.first()).count(fileVersions.size());
@@ -76,7 +77,7 @@ public record CheckpointFile(
         writeFences(out, promisedFences);
         write(out, needed.later());
         writeFences(out, restoreFences);
-        AtomicFile.write(file, out.toBytes().array());
+        file.write(out.toBytes().array());
     }
 
     private static void write(ByteWriter out, SortedMap<Integer, Long> numbers) {

@@ -80,7 +80,7 @@ final class CheckpointFileWriter {
         SortedMap<Integer, StateFile.FileVersion> versions = versions();
         stores.partitionFiles().known().fsyncDirectory();
         new CheckpointFile(nowNeeded, versions, /* namesAllFiles= */ true, purgedFences, promisedFences, restoreFences)
-                .write(context.directory().checkpointFile());
+                .write(context.directory().smallFile("checkpoint"));
         context.unavailableFiles().used(context.directory().checkpointFile());
         flusher.marked(purgedFences);
         context.marked().written(versions);

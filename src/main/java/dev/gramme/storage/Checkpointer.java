@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * enough, it writes the files that changed most. All files are written when clients have become quiet, or after
  * {@link #MAX_AGE_MILLIS}. The thread also starts the {@link HintCompaction}.
  *
- * <p>Other threads run checkpoints too, at shutdown and to install a transferred file; this object's lock lets only one
- * run at a time.
+ * <p>Other threads run checkpoints too, at shutdown, to install a transferred file and after the loss of a log
+ * segment; this object's lock lets only one run at a time.
  */
 public final class Checkpointer implements Runnable {
     private static final System.Logger LOG = System.getLogger(Checkpointer.class.getName());
@@ -87,7 +87,7 @@ public final class Checkpointer implements Runnable {
         this.checkpoint = new Checkpoint(stores, writer, log, pace, space, this.damagedSegments, marked);
         this.quiet = new QuietTime(writer);
         this.compaction = new HintCompaction(stores, writer, pace, space);
-        stores.states().bulk().checkpointedBy(() -> pace.awaitedBy(this::checkpointUnlessStopping));
+        stores.states().bulk().checkpointedBy(this::checkpointNow);
     }
 
     /** How many checkpoints have ended since the node started. */
@@ -169,7 +169,11 @@ public final class Checkpointer implements Runnable {
         }
     }
 
-    /** Writes all files without pauses, on the thread that installs a partition's file from another node. */
+    /** Writes all files without pauses, on the caller's thread. Returns whether that succeeded. */
+    boolean checkpointNow() {
+        return pace.awaitedBy(this::checkpointUnlessStopping);
+    }
+
     private synchronized boolean checkpointUnlessStopping() {
         boolean wasRequested = requested;
         boolean complete = !stopping && checkpoint(/* all= */ true, /* paced= */ false);

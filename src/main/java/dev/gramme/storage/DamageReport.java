@@ -34,7 +34,7 @@ public final class DamageReport {
                 "Nothing is lost: this node has the contents in memory. The damaged file is kept in the quarantine.");
     }
 
-    private void report(String sentence, String consequence) {
+    void report(String sentence, String consequence) {
         LOG.log(System.Logger.Level.ERROR, "Damage found: {0}. {1}", sentence, consequence);
         synchronized (this) {
             if (found.size() < MAX_KEPT) {

@@ -41,8 +41,9 @@ final class MetadataFiles {
         try {
             directory.requireMounted();
             synchronized (contents) {
-                AtomicFile.write(directory.root().resolve(name), content);
-                contents.put(name, content.clone());
+                byte[] kept = content.clone();
+                directory.smallFile(name).write(kept);
+                contents.put(name, kept);
             }
         } catch (IOException failure) {
             throw new UncheckedIOException(
@@ -57,7 +58,7 @@ final class MetadataFiles {
      */
     byte @Nullable [] load(String name, Runnable onDamage) {
         try {
-            byte[] content = AtomicFile.read(directory.root().resolve(name));
+            byte[] content = AtomicFile.read(directory.smallFile(name).path());
             if (content != null) {
                 contents.put(name, content.clone());
             }

@@ -14,6 +14,7 @@ import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.SavedRing;
+import dev.gramme.storage.directory.SmallFile;
 import dev.gramme.storage.file.BackgroundReads;
 import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.FsyncTimes;
@@ -119,6 +120,15 @@ public final class NodeStorage implements AutoCloseable {
         engine.stores
                 .partitionFiles()
                 .openAll(engine.stores.states()::hidesFile, System.nanoTime() + TimeUnit.SECONDS.toNanos(5));
+    }
+
+    /** From now on, restores the files that other programs delete or replace: see {@link FileWatch}. */
+    public void watchFiles() {
+        engine.fileWatch.start();
+    }
+
+    public SmallFile lastBackupFile() {
+        return engine.stores.context().directory().smallFile(DataDirectory.LAST_BACKUP);
     }
 
     public ReplicaStore store() {

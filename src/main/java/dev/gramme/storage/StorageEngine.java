@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a node's storage. This class wires them together, replays the log when it opens the directory, and shuts
- * them down in order. The commit log, the {@link Checkpointer}, the {@link Compactor} and the {@link Scrub} each have a
- * thread of their own.
+ * them down in order. The commit log, the {@link Checkpointer}, the {@link Compactor}, the {@link Scrub} and the
+ * {@link FileWatch} each have a thread of their own.
  */
 final class StorageEngine {
     private static final System.Logger LOG = System.getLogger(StorageEngine.class.getName());
@@ -38,6 +38,7 @@ final class StorageEngine {
     final Compactor compactor;
     final SpaceMonitor space;
     final Scrub scrub;
+    final FileWatch fileWatch;
     private final LogRecovery.Result recovered;
     private final LogWriter writer;
     private final Thread checkpointThread;
@@ -96,6 +97,7 @@ final class StorageEngine {
                 new ScrubParts(stores, writer, start.logEnd(), checkpointer, damageReport, metadataFiles.contents());
         this.scrub = new Scrub(directory, parts.count(), parts::exists, parts::task);
         this.scrubThread = daemon(scrub, "gramme-scrub-" + settings.node());
+        this.fileWatch = new FileWatch(stores, writer, log, start.logEnd(), checkpointer, damageReport);
     }
 
     private static Thread daemon(Runnable task, String name) {
@@ -227,6 +229,7 @@ final class StorageEngine {
         if (!closed.compareAndSet(false, true)) {
             return;
         }
+        fileWatch.stopAfterLastCheck();
         stopThreads();
         boolean clean = writer.broken().isEmpty() && checkpointer.checkpoint(/* all= */ true, /* paced= */ false);
         clean = clean && stores.unflushedBytes() == 0;
@@ -269,6 +272,7 @@ final class StorageEngine {
     /** @see NodeStorage#crash */
     void crash() {
         closed.set(true);
+        fileWatch.stop();
         stopThreads();
         stores.close();
         background.shutdown();

@@ -1,6 +1,5 @@
 package dev.gramme.sim;
 
-import dev.gramme.protocol.replica.DerivedReads;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
@@ -11,6 +10,7 @@ import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.changes.Page;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.DerivedReads;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.sim.disk.DiskContents;

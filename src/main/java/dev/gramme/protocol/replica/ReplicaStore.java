@@ -63,10 +63,11 @@ public interface ReplicaStore {
      * Reads a key's state for the cache.
      *
      * @param generation of the partition when the loop asked; the state is not kept in a later one
-     * @return null if the state is larger than {@code maxBytes}
+     * @return null if the state is larger than {@code maxBytes}, and would have to be read from the disk
      * @throws StoreBrokenException as {@link #read}
      */
-    @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes);
+    @Nullable
+    Fetched fetch(int partition, int generation, Key key, int maxBytes);
 
     /** Reads small states in key order, on any thread. The loop runs the result, as {@link Candidates#keep}. */
     Runnable fetchAll(int partition, List<Key> keys);

@@ -12,8 +12,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,23 +62,26 @@ public final class DataDirectory implements AutoCloseable {
 
     private final Path root;
     private final Quarantine quarantine;
-    private final FileChannel lockFile;
+    private final FileStamp rootStamp;
+    private final Map<String, SmallFile> smallFiles = new ConcurrentSkipListMap<>();
     private final boolean cleanStart;
     private final boolean isIdentityFromCopy;
     private DirectoryIdentity identity;
+    private volatile FileChannel lockFile;
+    private volatile FileStamp lockStamp;
 
     private DataDirectory(
-            Path root,
-            FileChannel lockFile,
-            boolean cleanStart,
-            boolean isIdentityFromCopy,
-            DirectoryIdentity identity) {
+            Path root, FileChannel lockFile, boolean cleanStart, boolean isIdentityFromCopy, DirectoryIdentity identity)
+            throws IOException {
         this.root = root;
+        this.rootStamp = FileStamp.ofExisting(root);
+        this.lockStamp = FileStamp.ofExisting(lockFile());
         this.quarantine = new Quarantine(root);
         this.lockFile = lockFile;
         this.cleanStart = cleanStart;
         this.isIdentityFromCopy = isIdentityFromCopy;
         this.identity = identity;
+        List.of("identity", IDENTITY_COPY, "checkpoint").forEach(this::smallFile);
     }
 
     /**
@@ -295,9 +301,40 @@ public final class DataDirectory implements AutoCloseable {
      * would be written to the empty mount point.
      */
     public void requireMounted() throws IOException {
-        if (!Disk.exists(logDirectory())) {
+        if (!isInPlace() || !Disk.exists(logDirectory())) {
             throw new NoSuchFileException(root.toString(), null, "the data directory has vanished");
         }
+    }
+
+    /** Whether the root is still the directory that this node opened. */
+    public boolean isInPlace() throws IOException {
+        return rootStamp.isAt(root);
+    }
+
+    public Path lockFile() {
+        return root.resolve("lock");
+    }
+
+    /** Whether the lock file was deleted or replaced, so that it no longer keeps a second process out. */
+    public boolean hasLostLock() throws IOException {
+        return !lockStamp.isAt(lockFile());
+    }
+
+    /** @throws DataDirectoryException if another process has taken the lock meanwhile */
+    public void lockAgain() throws IOException {
+        lockFile.close();
+        lockFile = lock(root);
+        lockStamp = FileStamp.ofExisting(lockFile());
+    }
+
+    /** The metadata file of this name. From now on, the node must write it only through the result. */
+    public SmallFile smallFile(String name) {
+        return smallFiles.computeIfAbsent(name, first -> new SmallFile(root.resolve(name)));
+    }
+
+    /** All files that {@link #smallFile} has returned. */
+    public List<SmallFile> smallFiles() {
+        return List.copyOf(smallFiles.values());
     }
 
     public Path identityFile() {
@@ -349,13 +386,14 @@ public final class DataDirectory implements AutoCloseable {
 
     private void save(DirectoryIdentity next) throws IOException {
         requireMounted();
-        writeIdentity(root, next);
+        smallFile("identity").write(next.encode());
+        smallFile(IDENTITY_COPY).write(next.encode());
         identity = next;
     }
 
     /** Writes the file {@code identity} again, from memory. Durable when this returns. */
     public synchronized void rewriteIdentity() throws IOException {
-        writeIdentity(root, identity);
+        save(identity);
     }
 
     /** Marks a clean shutdown. Everything must be in the stores and fsynced. */

@@ -33,7 +33,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /** Adds the copied partitions, and {@link #hasRejoined}. */
     private static final int FORMAT = 3;
 
-    private final Path file;
+    private final SmallFile file;
     /** By partition, the number of its last loss; {@link #NONE} if it is complete. */
     private final AtomicLongArray losses;
     /**
@@ -64,7 +64,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     private long lastLoss;
 
     private IncompletePartitionsFile(Path file, int partitions, BitSet incomplete, BitSet damagedOnDisk) {
-        this.file = file;
+        this.file = new SmallFile(file);
         damagedOnDisk.stream().forEach(damaged::add);
         this.writtenDamaged = Set.copyOf(damaged);
         this.losses = new AtomicLongArray(partitions);
@@ -132,7 +132,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         return created;
     }
 
-    static void write(Path file, BitSet incomplete, Set<Integer> damaged, Set<Integer> copied, boolean hasRejoined)
+    static void write(SmallFile file, BitSet incomplete, Set<Integer> damaged, Set<Integer> copied, boolean hasRejoined)
             throws IOException {
         ByteWriter out = new ByteWriter(8 + 2 * incomplete.cardinality());
         out.u8(FORMAT).count(incomplete.cardinality());
@@ -143,7 +143,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         if (hasRejoined) {
             out.u8(1);
         }
-        AtomicFile.write(file, out.toBytes().array());
+        file.write(out.toBytes().array());
     }
 
     @Override
@@ -254,6 +254,10 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
                 throw new UncheckedIOException(file + " could not be written, so no data was removed", failure);
             }
         }
+    }
+
+    public SmallFile file() {
+        return file;
     }
 
     /** Writes the file again, from memory. */

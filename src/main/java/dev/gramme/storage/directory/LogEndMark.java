@@ -16,11 +16,11 @@ public final class LogEndMark {
     public static final String NAME = "log-reach";
     private static final int FORMAT = 1;
 
-    private final Path file;
+    private final SmallFile file;
     private volatile long lastSegment;
 
     private LogEndMark(Path file, long lastSegment) {
-        this.file = file;
+        this.file = new SmallFile(file);
         this.lastSegment = lastSegment;
     }
 
@@ -47,7 +47,7 @@ public final class LogEndMark {
     public synchronized void write(long segment) throws IOException {
         ByteWriter out = new ByteWriter(16);
         out.u8(FORMAT).varint(segment);
-        AtomicFile.write(file, out.toBytes().array());
+        file.write(out.toBytes().array());
         lastSegment = segment;
     }
 
@@ -56,6 +56,10 @@ public final class LogEndMark {
         if (lastSegment >= segment) {
             write(segment - 1);
         }
+    }
+
+    public SmallFile file() {
+        return file;
     }
 
     /** Writes the file again, from memory. */

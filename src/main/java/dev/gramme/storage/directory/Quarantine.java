@@ -48,6 +48,13 @@ public final class Quarantine {
         return target;
     }
 
+    /** As {@link #link}, for a file that another program may have put in the place of the node's own. */
+    public void linkIfExists(Path file) throws IOException {
+        if (Disk.exists(file)) {
+            link(file);
+        }
+    }
+
     /** Copies a damaged file here, before a new one replaces it. */
     public void copy(Path file) throws IOException {
         Files.copy(file, unused(file));

@@ -3,9 +3,11 @@ package dev.gramme.storage.file;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.StoreFailure;
+import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.h2.mvstore.FileStore;
@@ -39,11 +41,14 @@ public final class StateFile {
     private final WriteBuffers buffers;
     private final StateMap records;
     private final LargeStates largeStates;
+    /** Null if the file is open only for reading. */
+    private final @Nullable HeldFile held;
 
     /** The version of the file that this one has replaced; 0 if there was none. */
     private volatile int copiedVersion;
 
-    private StateFile(Path file, MVStore store, String map, WriteBuffers buffers) {
+    private StateFile(Path file, MVStore store, String map, WriteBuffers buffers, @Nullable HeldFile held) {
+        this.held = held;
         this.file = file;
         this.store = store;
         this.buffers = buffers;
@@ -122,8 +127,8 @@ public final class StateFile {
         try {
             store = WritableStoreFile.open(name, block, cacheMegabytes, pageBytes, buffers);
             store.setVersionsToKeep(0);
-            return new StateFile(file, store, map, buffers);
-        } catch (RuntimeException | OutOfMemoryError damaged) {
+            return new StateFile(file, store, map, buffers, new HeldFile(file, (StoreFile) store.getFileStore()));
+        } catch (IOException | RuntimeException | OutOfMemoryError damaged) {
             if (store != null) {
                 store.closeImmediately();
             }
@@ -141,7 +146,7 @@ public final class StateFile {
     public static @Nullable StateFile openReadOnly(Path file, ReadOnlyStoreFile bytes, String map) {
         try {
             MVStore store = bytes.openStore();
-            return store.hasMap(map) ? new StateFile(file, store, map, new WriteBuffers()) : null;
+            return store.hasMap(map) ? new StateFile(file, store, map, new WriteBuffers(), null) : null;
         } catch (RuntimeException damaged) {
             throw new BrokenFileException(file, "can't be opened: " + damaged.getMessage(), damaged);
         }
@@ -352,6 +357,11 @@ public final class StateFile {
 
     public long bytes() {
         return store.getFileStore().size();
+    }
+
+    /** The file must be open for writing. */
+    public HeldFile held() {
+        return Objects.requireNonNull(held);
     }
 
     public Path file() {

@@ -266,10 +266,10 @@ public final class HintFile {
         return action.get();
     }
 
-    /** Pins the last commit. Returns null if there is none. */
+    /** Pins the last commit. Returns null if there is none, or if the file waits to be restored. */
     public synchronized @Nullable PinnedVersion pin() {
         StateFile file = existing();
-        if (file == null || validVersion == null) {
+        if (file == null || validVersion == null || file.held().hasLostName()) {
             return null;
         }
         return new PinnedVersion(
@@ -426,6 +426,34 @@ public final class HintFile {
         // Before the mark names a version of the copy.
         context.disk().fsyncDirectory(context.directory().root());
         validVersion = copied;
+    }
+
+    /** As {@link dev.gramme.storage.partition.PartitionFileRescue#check}. */
+    public boolean check() throws IOException {
+        if (open instanceof StateFile seen && seen.held().isIntact()) {
+            return false;
+        }
+        synchronized (this) {
+            if (open instanceof StateFile file && !file.held().isIntact()) {
+                if (!file.held().hasName()) {
+                    return true;
+                }
+                close(file);
+            }
+        }
+        if (!context.unavailableFiles().hasReadError(path)) {
+            query(file -> null);
+        }
+        return false;
+    }
+
+    /** Copies the open file back, if another program has deleted or replaced it. */
+    public synchronized void restore() throws IOException {
+        if (open instanceof StateFile file && !file.held().hasName()) {
+            file.held().copyBack(context.directory(), context.disk());
+            close(file);
+            existing();
+        }
     }
 
     /** Closes the file, discarding uncommitted changes. */

@@ -85,6 +85,8 @@ public final class CommitLog implements AutoCloseable {
     /** The status that was last reported through {@link #onStatusChange}. */
     private boolean wasWritable = true;
 
+    private boolean wasBroken;
+
     /**
      * @param pause why the log must pause now; null if it need not
      * @param onStatusChange called when the log becomes writable, full or broken
@@ -398,7 +400,9 @@ public final class CommitLog implements AutoCloseable {
 
     private void reportStatus() {
         boolean writable = writer.isWritable();
-        if (writable != wasWritable) {
+        boolean broken = !writer.broken().isEmpty();
+        if (writable != wasWritable || broken != wasBroken) {
+            wasBroken = broken;
             wasWritable = writable;
             onStatusChange.run();
         }

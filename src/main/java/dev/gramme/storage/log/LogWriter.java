@@ -27,6 +27,7 @@ public final class LogWriter {
     private final Path directory;
     private final UnavailableFiles unavailableFiles;
     private final LogSpace space;
+    private final SegmentFiles files = new SegmentFiles();
     private final SpareSegments spares;
     private final NextSegment nextSegment;
     private final OpenSegment open;
@@ -48,12 +49,16 @@ public final class LogWriter {
             LogSalt salt,
             LogEndMark endMark,
             UnavailableFiles unavailableFiles,
-            LogRecovery.Result recovered) {
+            LogRecovery.Result recovered)
+            throws IOException {
         this.directory = directory;
         this.unavailableFiles = unavailableFiles;
         this.space = new LogSpace(disk, directory, settings.logFloorBytes());
         this.segments = new CopyOnWriteArrayList<>(recovered.segments());
-        this.spares = new SpareSegments(disk);
+        for (LogRecovery.Segment segment : segments) {
+            files.add(segment.file());
+        }
+        this.spares = new SpareSegments(disk, files);
         this.nextSegment = new NextSegment(
                 spares,
                 directory,
@@ -255,6 +260,7 @@ public final class LogWriter {
         List<LogRecovery.Segment> old =
                 segments.stream().filter(each -> each.number() < number).toList();
         segments.removeAll(old);
+        old.forEach(segment -> files.forget(segment.file()));
         return old;
     }
 
@@ -286,11 +292,36 @@ public final class LogWriter {
         return all;
     }
 
+    /** The files of all segments, the prepared one included, newest first. From any thread. */
+    public List<Path> files() {
+        return files.newestFirst();
+    }
+
+    /**
+     * Whether the log still needs this file, and another program has deleted, replaced or emptied it. From any thread.
+     *
+     * @param isDamaged whether its contents are already known to be wrong
+     */
+    public boolean isLost(Path file, boolean isDamaged) throws IOException {
+        long bytes = written().stream()
+                .filter(segment -> !isDamaged && segment.file().equals(file))
+                .mapToLong(LogRecovery.Segment::bytes)
+                .min()
+                .orElse(0);
+        return files.isLost(file, bytes);
+    }
+
+    /** Gives up this file if it is only prepared for the next segment. Returns whether it was. From any thread. */
+    public boolean discardIfPrepared(Path file) throws IOException {
+        return nextSegment.discard(LogFormat.numberOf(file));
+    }
+
     void close() {
         roll();
         deleteSpares();
         try {
-            nextSegment.close();
+            // The directory of a broken log may belong to another process by now.
+            nextSegment.close(/* deletes= */ broken.isEmpty());
         } catch (IOException failure) {
             breakDown("deleting the empty log segment after " + open.number() + " failed: " + failure);
         }

@@ -3,7 +3,6 @@ package dev.gramme.storage.log;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMark;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -134,20 +133,36 @@ final class NextSegment {
         }
     }
 
-    /** Deletes the segment if it was not taken. */
-    synchronized void close() throws IOException {
+    /** Deletes this segment unless the log's thread has taken it. Returns whether it did. */
+    synchronized boolean discard(long segment) throws IOException {
+        if (segment != number || isLogCreating) {
+            return false;
+        }
+        closeFile();
+        delete();
+        return true;
+    }
+
+    /** @param deletes whether to delete the segment if it was not taken; otherwise the next start does */
+    synchronized void close(boolean deletes) throws IOException {
         closed = true;
-        SpareSegments.Blank unused = file;
-        if (unused != null) {
-            file = null;
-            unused.file().close();
+        if (closeFile() && deletes) {
             delete();
         }
+    }
+
+    private boolean closeFile() throws IOException {
+        SpareSegments.Blank unused = file;
+        file = null;
+        if (unused != null) {
+            unused.file().close();
+        }
+        return unused != null;
     }
 
     private void delete() throws IOException {
         // The mark first: after a crash in between, it must not name a missing file.
         endMark.endBefore(number);
-        Files.deleteIfExists(LogFormat.file(directory, number));
+        spares.deleteUnused(LogFormat.file(directory, number));
     }
 }

@@ -6,7 +6,6 @@ import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -209,7 +208,7 @@ final class OpenSegment {
             open.close();
             file = null;
         }
-        Files.deleteIfExists(LogFormat.file(directory, segment));
+        spares.deleteUnused(LogFormat.file(directory, segment));
         nextSegment.giveBack(segment);
     }
 

@@ -40,9 +40,11 @@ final class SpareSegments {
     record Blank(Disk.LogFile file, long bytes, int writtenBytes) {}
 
     private final Disk disk;
+    private final SegmentFiles inUse;
     private final List<Spare> spares = new ArrayList<>();
 
-    SpareSegments(Disk disk) {
+    SpareSegments(Disk disk, SegmentFiles inUse) {
+        this.inUse = inUse;
         this.disk = disk;
     }
 
@@ -58,7 +60,7 @@ final class SpareSegments {
 
     /** Keeps the file of a segment that nobody needs any more, or deletes it if there are enough. */
     synchronized void add(LogRecovery.Segment old) throws IOException {
-        if (spares.size() >= MOST) {
+        if (spares.size() >= MOST || !Disk.exists(old.file())) {
             Files.deleteIfExists(old.file());
             return;
         }
@@ -77,8 +79,25 @@ final class SpareSegments {
 
     /** Returns a file of this name: a spare one, or a new one if there is none. */
     synchronized Blank open(Path file) throws IOException {
+        Blank blank = recycleOrCreate(file);
+        try {
+            inUse.add(file);
+        } catch (IOException failure) {
+            blank.file().close();
+            throw failure;
+        }
+        return blank;
+    }
+
+    /** Deletes a file from {@link #open} that has no frames. */
+    void deleteUnused(Path file) throws IOException {
+        inUse.forget(file);
+        Files.deleteIfExists(file);
+    }
+
+    private Blank recycleOrCreate(Path file) throws IOException {
         Spare spare = takeLargest();
-        if (spare == null) {
+        if (spare == null || !Disk.exists(spare.file())) {
             return new Blank(disk.create(file), 0, 0);
         }
         Files.move(spare.file(), file, StandardCopyOption.ATOMIC_MOVE);

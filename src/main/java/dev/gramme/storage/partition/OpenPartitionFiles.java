@@ -116,7 +116,10 @@ final class OpenPartitionFiles {
             return;
         }
         RunFile file = files.get(partition);
-        if (file != null && file.writtenBytes() > maxBytes && !known.isExported(partition)) {
+        if (file != null
+                && file.writtenBytes() > maxBytes
+                && !known.isExported(partition)
+                && !file.held().hasLostName()) {
             close(partition, file);
         }
         closeSurplus(partition);

@@ -89,6 +89,10 @@ public final class PartitionFiles {
         return open.lock(partition);
     }
 
+    public PartitionFileRescue rescue() {
+        return new PartitionFileRescue(this, open);
+    }
+
     public KnownFiles known() {
         return known;
     }
@@ -122,12 +126,12 @@ public final class PartitionFiles {
     /**
      * Pins the file's last commit. The caller holds the partition's lock.
      *
-     * @return null if there is no file
+     * @return null if there is no file, or if it waits to be restored
      * @throws StoreBrokenException as {@link #query}
      */
     public @Nullable PinnedVersion pin(int partition) {
         RunFile file = known.has(partition) ? existing(partition) : null;
-        if (file == null) {
+        if (file == null || file.held().hasLostName()) {
             return null;
         }
         return new PinnedVersion(
@@ -337,10 +341,10 @@ public final class PartitionFiles {
         onDamage.accept(what + "; the rest of it is used");
     }
 
-    /** Reports the partition's file as damaged if it should exist and does not. */
+    /** Reports the partition's file as damaged if it should exist and does not. An open one can be restored. */
     public void reportMissing(int partition) {
         Path path = context.partitionFile(partition);
-        if (known.fileVersion(partition) != null && isMissing(path)) {
+        if (known.fileVersion(partition) != null && open.get(partition) == null && isMissing(path)) {
             known.recordLoss(partition, () -> {
                 open.close(partition);
                 known.forget(partition);

@@ -4,6 +4,7 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.BrokenFileException;
 import dev.gramme.storage.file.FilterCache;
+import dev.gramme.storage.file.HeldFile;
 import dev.gramme.storage.file.MarkedVersions;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
@@ -113,6 +114,10 @@ public final class RunFile {
      */
     StateFile store() {
         return store;
+    }
+
+    public HeldFile held() {
+        return store.held();
     }
 
     /** The version of the last commit. */

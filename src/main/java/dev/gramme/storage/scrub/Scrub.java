@@ -2,8 +2,8 @@ package dev.gramme.storage.scrub;
 
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.directory.DataDirectory;
+import dev.gramme.storage.directory.SmallFile;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -35,7 +35,7 @@ public final class Scrub implements Runnable {
     private static final long POLL_MILLIS = 30_000;
 
     private final DataDirectory directory;
-    private final Path file;
+    private final SmallFile file;
     private final int parts;
     private final IntPredicate exists;
     private final IntFunction<ScrubTask> tasks;
@@ -73,7 +73,7 @@ public final class Scrub implements Runnable {
      */
     public Scrub(DataDirectory directory, int parts, IntPredicate exists, IntFunction<ScrubTask> tasks) {
         this.directory = directory;
-        this.file = directory.root().resolve("scrub");
+        this.file = directory.smallFile("scrub");
         this.parts = parts;
         this.exists = exists;
         this.tasks = tasks;
@@ -84,7 +84,7 @@ public final class Scrub implements Runnable {
     private ScrubMark readMark() {
         long now = System.currentTimeMillis();
         try {
-            ScrubMark read = ScrubMark.read(file, now);
+            ScrubMark read = ScrubMark.read(file.path(), now);
             return new ScrubMark(read.next() % parts, Math.min(now, read.lastMillis()), read.completeMillis());
         } catch (IOException damaged) {
             LOG.log(

@@ -3,6 +3,7 @@ package dev.gramme.storage.scrub;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.DamagedFileException;
+import dev.gramme.storage.directory.SmallFile;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -18,10 +19,10 @@ record ScrubMark(int next, long lastMillis, long completeMillis) {
     private static final int FORMAT = 1;
     private static final int MAX_PARTS = 1 << 20;
 
-    void write(Path file) throws IOException {
+    void write(SmallFile file) throws IOException {
         ByteWriter out = new ByteWriter(24);
         out.u8(FORMAT).count(next).varint(lastMillis).varint(completeMillis);
-        AtomicFile.write(file, out.toBytes().array());
+        file.write(out.toBytes().array());
     }
 
     /** @throws DamagedFileException if the file is damaged */

@@ -3,7 +3,6 @@ package dev.gramme.storage.scrub;
 import dev.gramme.storage.Checkpointer;
 import dev.gramme.storage.DamageReport;
 import dev.gramme.storage.StateAndHintStores;
-import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.LogEndMark;
@@ -107,7 +106,7 @@ public final class ScrubParts {
                 .forEach(name -> all.put(name, () -> {
                     // The node may have saved a newer version since this task was made.
                     synchronized (saved) {
-                        AtomicFile.write(directory.root().resolve(name), Objects.requireNonNull(saved.get(name)));
+                        directory.smallFile(name).write(Objects.requireNonNull(saved.get(name)));
                     }
                 }));
         return all;

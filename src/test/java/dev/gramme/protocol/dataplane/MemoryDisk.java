@@ -1,7 +1,5 @@
 package dev.gramme.protocol.dataplane;
 
-import dev.gramme.protocol.replica.DerivedReads;
-import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
@@ -19,9 +17,11 @@ import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.DerivedReads;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.storage.due.SearchingStore;
 import dev.gramme.testing.generators.ReferenceTrees;
 import dev.gramme.testing.generators.StatePages;
@@ -125,14 +125,18 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
             dropped.keySet().forEach(owned::remove);
         }
         epochs.remove(partition);
-generations.merge(partition, 1, Integer::sum);
-}
+        generations.merge(partition, 1, Integer::sum);
+    }
 
-@Override
-public int generation(int partition) { return generations.getOrDefault(partition, 0); }
+    @Override
+    public int generation(int partition) {
+        return generations.getOrDefault(partition, 0);
+    }
 
-@Override
-public UnreadableFiles unreadableFiles() { return UnreadableFiles.NONE; }
+    @Override
+    public UnreadableFiles unreadableFiles() {
+        return UnreadableFiles.NONE;
+    }
 
     @Override
     public VersionSet read(int partition, Key key) {

@@ -1,12 +1,12 @@
 package dev.gramme.protocol.replica;
 
-import java.util.Comparator;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.OwnedStates;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import dev.gramme.protocol.core.OwnedStates;
-import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.model.version.VersionSet;
 
 /** For a store in memory: derives the specialised reads from {@link #read} and {@link #scan}. */
 public interface DerivedReads extends ReplicaStore {

@@ -1,16 +1,16 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.protocol.replica.BulkStore;
-import java.util.List;
-import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.replica.BulkStore;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.UnreadableFiles;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A store that does what another one does. Mutants override what they break. */
@@ -156,28 +156,34 @@ class DelegatingStore implements ReplicaStore {
         return store.takesDeletes();
     }
 
-/** For mutants that override {@link #read}: the other reads of one key then agree with it. */
-static class OfStates extends DelegatingStore {
-OfStates(ReplicaStore store) { super(store); }
+    /** For mutants that override {@link #read}: the other reads of one key then agree with it. */
+    static class OfStates extends DelegatingStore {
+        OfStates(ReplicaStore store) {
+            super(store);
+        }
 
-@Override
-public VersionSet readUncached(int partition, Key key) { return read(partition, key); }
+        @Override
+        public VersionSet readUncached(int partition, Key key) {
+            return read(partition, key);
+        }
 
-@Override
-public long digest(int partition, Key key) {
-VersionSet state = read(partition, key);
-return state.isEmpty() ? 0 : digestOf(partition, state);
-}
-}
+        @Override
+        public long digest(int partition, Key key) {
+            VersionSet state = read(partition, key);
+            return state.isEmpty() ? 0 : digestOf(partition, state);
+        }
+    }
 
-/** For mutants that override {@link #list}: {@link #listSmall} then returns the same page, unless it fails. */
-static class OfListings extends DelegatingStore {
-OfListings(ReplicaStore store) { super(store); }
+    /** For mutants that override {@link #list}: {@link #listSmall} then returns the same page, unless it fails. */
+    static class OfListings extends DelegatingStore {
+        OfListings(ReplicaStore store) {
+            super(store);
+        }
 
-@Override
-public KeyPage listSmall(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
-super.listSmall(partition, range, maxKeys, withStates, wallMillis);
-return list(partition, range, maxKeys, withStates, wallMillis);
-}
-}
+        @Override
+        public KeyPage listSmall(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+            super.listSmall(partition, range, maxKeys, withStates, wallMillis);
+            return list(partition, range, maxKeys, withStates, wallMillis);
+        }
+    }
 }

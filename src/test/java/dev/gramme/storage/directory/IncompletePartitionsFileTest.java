@@ -134,7 +134,7 @@ class IncompletePartitionsFileTest {
     void a_checkpoint_does_not_confirm_a_rebuild_that_came_after_its_beginning() throws IOException {
         Files.createDirectories(directory());
         IncompletePartitionsFile.write(
-                directory().resolve(IncompletePartitionsFile.NAME),
+                new SmallFile(directory().resolve(IncompletePartitionsFile.NAME)),
                 new BitSet(),
                 Set.of(),
                 Set.of(),
@@ -304,7 +304,7 @@ class IncompletePartitionsFileTest {
     void a_failed_write_of_the_file_is_repeated() throws IOException {
         Files.createDirectories(directory());
         IncompletePartitionsFile.write(
-                directory().resolve(IncompletePartitionsFile.NAME),
+                new SmallFile(directory().resolve(IncompletePartitionsFile.NAME)),
                 new BitSet(),
                 Set.of(),
                 Set.of(),

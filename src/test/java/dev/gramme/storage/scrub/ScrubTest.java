@@ -254,16 +254,13 @@ class ScrubTest {
     }
 
     @Test
-    void an_open_file_that_was_deleted_is_found() throws IOException {
+    void an_open_file_that_was_deleted_stays_open_so_that_it_can_be_restored() throws IOException {
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             persistNow(storage, set(1, of(1)));
             assertTrue(storage.checkpoint());
             Files.delete(partitionFile(1));
-            ScrubStatus status = scrubbed(storage);
-            assertTrue(status.lastFindings().getFirst().description().contains("is missing"), status.toString());
-            persistNow(storage, set(1, of(1)));
-            assertTrue(storage.checkpoint());
-            assertEquals(1, scrubbed(storage).findingCount());
+            assertEquals(0, scrubbed(storage).findingCount());
+            assertEquals(of(1), storage.store().readUncached(1, key(1)));
         }
     }
 

@@ -1,0 +1,29 @@
+package dev.gramme.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.api.backup.LastBackup;
+import dev.gramme.storage.Fixture;
+import dev.gramme.storage.NodeStorage;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LastBackupFileTest {
+    @Test
+    void a_node_remembers_the_last_backup_after_a_restart(@TempDir Path directory) {
+        Vertx vertx = Vertx.vertx();
+        try (NodeStorage storage = Fixture.openOnePartition(directory)) {
+            new BackupAge(storage.lastBackupFile(), vertx)
+                    .completed(600)
+                    .await()
+                    .indefinitely();
+            assertThat(new BackupAge(storage.lastBackupFile(), vertx).last())
+                    .extracting(LastBackup::overdueAfterSeconds)
+                    .isEqualTo(600L);
+        } finally {
+            vertx.close();
+        }
+    }
+}
