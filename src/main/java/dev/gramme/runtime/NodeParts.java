@@ -10,6 +10,7 @@ import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;
 import dev.gramme.protocol.dataplane.background.BackgroundController;
@@ -41,6 +42,7 @@ import dev.gramme.runtime.vitals.Absences;
 import dev.gramme.runtime.vitals.MachineSensors;
 import dev.gramme.runtime.vitals.NodeSensors;
 import dev.gramme.runtime.vitals.VitalsWatch;
+import dev.gramme.storage.Durability;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.transport.HostAndPort;
 import io.vertx.core.Vertx;
@@ -259,6 +261,10 @@ final class NodeParts {
                         && antiEntropy.partitionsIncomplete() == 0);
         loops.start();
         control.start();
+        if (settings.storage().durability() != Durability.SYNC
+                && !storage.status().keepsActors()) {
+            loops.all().getFirst().execute(new DataEvent.UnsyncedCrash(), () -> {});
+        }
         seeds.start(environment.stopOnFailureOf("looking up the seeds"));
         storageWatch.start();
         reports.provide(NodeFacts.TOPIC, facts);

@@ -80,7 +80,7 @@ public final class Exchange {
     private final RepairFetches fetches;
     private final RepairWrites repairWrites;
     private final DifferenceSearch search;
-    private final long beganNanos;
+    final long beganNanos;
 
     /** This node's writes of fetched states that are not durable yet. {@link #repairWrites} go to the peer instead. */
     private final AwaitedWrites ownWrites;

@@ -19,7 +19,9 @@ import dev.gramme.protocol.core.pending.Requester;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Each data loop has one instance for its own partitions, and calls {@link #tick} regularly. Not thread-safe.
  *
  * <p>Exchanges come from three sources, in this order of priority: the rebuild of incomplete partitions
- * ({@link PartitionRebuild}), an operator's request, and the regular {@link ExchangeSchedule}. A rebuild first tries to
- * fetch the partition's file as a {@linkplain BulkCopies bulk copy}.
+ * ({@link PartitionRebuild}), requests of an operator or an index check, and the regular {@link ExchangeSchedule}. A
+ * rebuild first tries to fetch the partition's file as a {@linkplain BulkCopies bulk copy}.
  *
  * <p>A <em>pair</em> is a partition and one other owner of it. An exchange only marks itself as over, so every callback
  * that may end one must call {@link #removeEnded} afterwards, which reports the result and frees its place.
@@ -48,6 +50,9 @@ public final class ExchangeInitiator {
     private final PendingRequests requests;
     private final BackgroundBudget backgroundBudget;
     private final List<Exchange> active = new ArrayList<>();
+
+    /** When the last exchange of each pair began that brought all that the peer held. */
+    private final Map<PartitionPeer, Long> caughtUpNanos = new HashMap<>();
     /** The bulk copies for rebuilds. Each takes the place of an exchange. */
     private int copiesInProgress;
 
@@ -90,6 +95,7 @@ public final class ExchangeInitiator {
         }
         view = next;
         schedule.viewChanged(view, nowNanos);
+        caughtUpNanos.keySet().removeIf(pair -> !mayBegin(pair, next.topology()));
         for (Exchange exchange : active) {
             if (!mayBegin(exchange.partitionPeer, next.topology())) {
                 exchange.end(ExchangeStatus.REFUSED);
@@ -125,6 +131,22 @@ public final class ExchangeInitiator {
      */
     public void compareNow(@Nullable String bucket, EventContext event) {
         schedule.requestAll(bucket, event.cluster().view().topology());
+    }
+
+    /** Whether this node has all that {@code peer} held of the partition at that time. If not, requests an exchange. */
+    public boolean catchUpWith(NodeId peer, int partition, long sinceNanos) {
+        PartitionPeer pair = new PartitionPeer(partition, peer);
+        boolean isCaughtUp = caughtUpNanos.get(pair) instanceof Long nanos && nanos - sinceNanos >= 0;
+        if (!isCaughtUp && !isActive(pair)) {
+            schedule.request(pair);
+        }
+        return isCaughtUp;
+    }
+
+    /** Whether a partition has been rebuilt, or its loss accepted, since the last call. */
+    public boolean takeRecovery() {
+        boolean isAccepted = lossCheck.takeAcceptance();
+        return partitionRebuild.takeCompletion() || isAccepted;
     }
 
     /** Whether an exchange is running or a tree is being built. Both continue with each tick. */
@@ -318,6 +340,9 @@ public final class ExchangeInitiator {
                 exchange.hasReceivedAll(),
                 event.cluster().view().topology(),
                 event.nanos());
+        if (exchange.hasReceivedAll() && exchange.bucket == null) {
+            caughtUpNanos.put(exchange.partitionPeer, exchange.beganNanos);
+        }
         ExchangeSchedule.Request requested = exchange.requested;
         if (requested != null && report.status() == ExchangeStatus.BUSY) {
             schedule.peerIsBusy(requested, event.nanos());

@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ final class ExchangeSchedule {
     /** How often a requested exchange is tried again while the peer builds its tree. */
     static final int MAX_TRIES = 400;
 
-    /** An exchange that an operator has asked for, outside the schedule. */
+    /** An exchange that an operator or an index check has asked for, outside the schedule. */
     record Request(PartitionPeer partitionPeer, @Nullable String bucket, int tries) {}
 
     private final class Entry {
@@ -182,6 +183,14 @@ final class ExchangeSchedule {
             }
         }
         requested.addAll(far);
+    }
+
+    /** Requests an exchange of one pair, unless one is waiting already. */
+    void request(PartitionPeer pair) {
+        if (Stream.concat(requested.stream(), waitingForTrees.stream())
+                .noneMatch(waiting -> waiting.partitionPeer().equals(pair))) {
+            requested.add(new Request(pair, null, 0));
+        }
     }
 
     /** Whether an exchange may be due. */

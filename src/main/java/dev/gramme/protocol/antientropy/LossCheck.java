@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
@@ -16,6 +17,7 @@ import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,6 +33,7 @@ import java.util.TreeMap;
  *   <li>The same holds if two are {@linkplain IncompletePartitions#isOnlyCopied only copied}, because each would have
  *       noticed if the other's directory were older. A single one may be of any age.
  *   <li>Otherwise, if any is damaged, the partition is lost, and this node marks its copy as damaged too.
+ *   <li>It is also lost if this node gains it by a change that removes all its owners by force.
  *   <li>If all are merely incomplete, as in a new cluster or one that was restored from snapshots, nothing is known
  *       to be missing.
  * </ul>
@@ -49,6 +52,11 @@ public final class LossCheck {
     private final PendingRequests.Group requests;
     private final SortedMap<Integer, Inquiry> inquiries = new TreeMap<>();
     private final Backoff retries = new Backoff(RETRY_MILLIS, RETRY_MILLIS);
+
+    /** The partitions of this owner that were lost when it last looked. */
+    private final BitSet lost = new BitSet();
+
+    private boolean hasLossEnded;
 
     public LossCheck(
             NodeId self, LoopPartitions loopPartitions, IncompletePartitions partitions, PendingRequests requests) {
@@ -104,15 +112,20 @@ public final class LossCheck {
         // A new owner's own mark is about a copy that no read has relied on.
         boolean isAnyDamaged =
                 inquiry.answers.contains(ReplicaStatus.DAMAGED) || (wasOwner && partitions.isDamaged(partition));
+        boolean areAllOwnersGone = !wasOwner && inquiry.answers.isEmpty();
+        inquiry.hasFailed = !tryToMark(partition, inquiry.loss, areAllOwnersGone || (isAnyDamaged && !isIntact));
+        return !inquiry.hasFailed;
+    }
+
+    private boolean tryToMark(int partition, long loss, boolean isDamaged) {
         try {
-            partitions.setDamaged(partition, inquiry.loss, isAnyDamaged && !isIntact);
+            partitions.setDamaged(partition, loss, isDamaged);
             return true;
         } catch (RuntimeException notWritten) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "can't record whether partition " + partition + " is lost",
                     notWritten);
-            inquiry.hasFailed = true;
             return false;
         }
     }
@@ -126,10 +139,31 @@ public final class LossCheck {
         inquiries.values().removeIf(inquiry -> inquiry.isOutdated(event) || inquiry.hasFailed);
         Ring settled = event.cluster().view().topology().settled();
         for (int partition : loopPartitions.among(settled.partitions())) {
-            if (partitions.isLost(partition) && settled.owns(self, partition)) {
+            boolean isLost = partitions.isLost(partition) && settled.owns(self, partition);
+            hasLossEnded |= lost.get(partition) && !partitions.isDamaged(partition);
+            lost.set(partition, isLost);
+            if (isLost) {
                 decide(partition, event);
             }
         }
+        clearMarkOfNonOwner(event.cluster().view().topology());
+    }
+
+    /** A cancelled change leaves such marks, as does a lost partition that moves. Each costs an fsync, so one goes. */
+    private void clearMarkOfNonOwner(Topology topology) {
+        for (int partition : loopPartitions.among(topology.settled().partitions())) {
+            if (partitions.isLost(partition) && topology.settled().version() > 0 && !topology.owns(self, partition)) {
+                tryToMark(partition, IncompletePartitions.NONE, false);
+                return;
+            }
+        }
+    }
+
+    /** Whether the loss of a partition has been accepted since the last call, here or at another owner. */
+    boolean takeAcceptance() {
+        boolean taken = hasLossEnded;
+        hasLossEnded = false;
+        return taken;
     }
 
     /** One attempt to hear from the other owners of a partition. */

@@ -107,6 +107,8 @@ final class PartitionRebuild {
     /** The partition that is checked next. */
     private int next;
 
+    private boolean hasCompleted;
+
     PartitionRebuild(
             NodeId self,
             LoopPartitions loopPartitions,
@@ -328,7 +330,15 @@ final class PartitionRebuild {
         if (status == ReplicaStatus.OK) {
             rebuilds.remove(partition);
             incompletePartitions.markComplete(partition, rebuild.loss, rebuild.epoch);
+            hasCompleted = true;
             out.count(MetricEvent.PARTITION_MENDED);
         }
+    }
+
+    /** Whether a rebuild has ended since the last call. */
+    boolean takeCompletion() {
+        boolean taken = hasCompleted;
+        hasCompleted = false;
+        return taken;
     }
 }

@@ -6,6 +6,7 @@ import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
+import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.PropertySlot;
 import dev.gramme.model.ring.NodeId;
@@ -41,6 +42,9 @@ import java.util.function.IntSupplier;
  */
 final class BucketRegistry {
     private static final long EXPIRY_CHECK_NANOS = 60_000_000_000L;
+
+    /** Bounds the size of one push. The other members get the rest when they compare catalogues. */
+    private static final int MAX_PUSHED_CHECKS = 64;
 
     private final IntSupplier replicas;
     private final HybridLogicalClock clock = new HybridLogicalClock();
@@ -224,6 +228,14 @@ final class BucketRegistry {
                 changes.addAll(publish(List.of(present.with(known)), effects));
             }
         }
+    }
+
+    void requestIndexChecks(Now now, List<ControlEffect> effects) {
+        long time = HybridLogicalClock.firstOf(now.wallMillis());
+        List<BucketProperties> requests = table.catalogue().list(Catalogue.Kind.INDEXED).stream()
+                .map(bucket -> IndexCheckRequest.addTo(bucket, time))
+                .toList();
+        publish(requests, effects).stream().limit(MAX_PUSHED_CHECKS).forEach(changes::add);
     }
 
     /** Names the feature of the bucket that needs the newest version, for error messages. */

@@ -52,6 +52,9 @@ public sealed interface ControlEvent extends Event {
     /** All partitions have the entries of this index. */
     record IndexBuilt(String bucket, Index index) implements ControlEvent {}
 
+    /** Index updates may have been lost, so the whole cluster must check its indexes. */
+    record CheckIndexes() implements ControlEvent {}
+
     /** An operator changes the access keys. {@link ControlEffect.Administered} answers. */
     record ChangeAccessKeys(long request, AccessKeyChange change) implements ControlEvent {}
 

@@ -177,6 +177,7 @@ public final class ControlPlane {
                         agreed.request(), agreed.buckets().getFirst(), ""));
             }
             case ControlEvent.IndexBuilt built -> buckets.built(built, effects);
+            case ControlEvent.CheckIndexes ignored -> buckets.requestIndexChecks(now, effects);
             case ControlEvent.ChangeAccessKeys asked -> {
                 ClusterCommandOutcome outcome = accessKeys.change(
                         asked.change(), messages.swim().records().values(), now, effects);

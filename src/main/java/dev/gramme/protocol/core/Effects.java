@@ -86,6 +86,9 @@ public interface Effects {
      */
     void exchangeEnded(ExchangeReport exchangeReport, int left);
 
+    /** Asks all members to check their indexes against the values. */
+    void requestIndexCheck();
+
     /** Reports the end of a purge round that this node has led. */
     void purgeRoundEnded(PurgeReport purgeReport);
 }

@@ -244,6 +244,7 @@ public final class DataPlane {
                 parts.exchanges.initiator().compareNow(repair.bucket(), context);
                 parts.indexes.repair(repair.bucket());
             }
+            case DataEvent.UnsyncedCrash crash -> parts.indexCheckTrigger.updatesMayBeLost();
             case DataEvent.Tick tick -> nextTick.tick(parts.tasks, context);
         }
     }
@@ -343,6 +344,7 @@ public final class DataPlane {
     private void viewChanged(EventContext context) {
         parts.coordinator.viewChanged(context);
         parts.partitionHandoffs.topologyChanged(context.cluster().view().topology());
+        parts.indexCheckTrigger.topologyChanged(context.cluster().view().topology());
         parts.purge.viewChanged(context);
         clusterChanged();
     }

@@ -6,7 +6,9 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.ExchangeInitiator;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -21,20 +23,27 @@ import java.util.function.Consumer;
 /**
  * Gives {@link dev.gramme.protocol.index.IndexUpkeep} access to the data of one data plane.
  *
- * <p>All methods only delegate. {@link #get} is a read from the key's replicas, like a client's; the others use this
- * node alone. {@link #merge} returns the ids of its log writes.
+ * <p>All methods only delegate. {@link #get} is a read from the key's replicas, like a client's.
+ * {@link #merge} returns the ids of its log writes.
  */
 final class LocalIndexStore implements IndexStore {
     private final Replica replica;
     private final ReplicaStore store;
     private final Coordinator coordinator;
     private final IncompletePartitions incomplete;
+    private final ExchangeInitiator exchanges;
 
-    LocalIndexStore(Replica replica, ReplicaStore store, Coordinator coordinator, IncompletePartitions incomplete) {
+    LocalIndexStore(
+            Replica replica,
+            ReplicaStore store,
+            Coordinator coordinator,
+            IncompletePartitions incomplete,
+            ExchangeInitiator exchanges) {
         this.replica = replica;
         this.store = store;
         this.coordinator = coordinator;
         this.incomplete = incomplete;
+        this.exchanges = exchanges;
     }
 
     @Override
@@ -55,6 +64,11 @@ final class LocalIndexStore implements IndexStore {
     @Override
     public boolean isIncomplete(int partition) {
         return incomplete.isIncomplete(partition);
+    }
+
+    @Override
+    public boolean catchUpWith(NodeId owner, int partition, long sinceNanos) {
+        return exchanges.catchUpWith(owner, partition, sinceNanos);
     }
 
     @Override

@@ -36,6 +36,7 @@ import dev.gramme.protocol.dataplane.reads.PlaneReads;
 import dev.gramme.protocol.dataplane.reclaim.ExpiredValues;
 import dev.gramme.protocol.dataplane.reclaim.WriterDelay;
 import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.index.IndexCheckTrigger;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.outbox.Outbox;
 import dev.gramme.protocol.outbox.OutboxStore;
@@ -97,6 +98,7 @@ final class PlaneComponents {
     // Work that follows from writes: indexes, change streams and abandoned transactions.
     final Outbox outbox;
     final IndexUpkeep indexes;
+    final IndexCheckTrigger indexCheckTrigger;
     final Notices notices;
     private final Expiries expiries;
     private final Sweep sweep;
@@ -212,7 +214,10 @@ final class PlaneComponents {
         this.expiries = new Expiries(self);
         Flushes flushes = new Flushes(self, loopPartitions, outboxStore, incompletePartitions::isIncomplete);
         this.notices = new Notices(self, expiries, flushes, outboxStore, requests);
-        LocalIndexStore indexStore = new LocalIndexStore(replica, store, coordinator, incompletePartitions);
+        LocalIndexStore indexStore =
+                new LocalIndexStore(replica, store, coordinator, incompletePartitions, exchanges.initiator());
+        this.indexCheckTrigger = new IndexCheckTrigger(
+                self, loop == 0, incompletePartitions, exchanges.initiator()::takeRecovery, topology);
         this.indexes = new IndexUpkeep(
                 self,
                 loopPartitions,
@@ -278,6 +283,7 @@ final class PlaneComponents {
                 .add(bulkCopies::tick, bulkCopies::isBusy)
                 .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
                 .add(exchanges::tick, exchanges.initiator()::isBusy)
+                .add(indexCheckTrigger::tick)
                 .add(backupReader::tick, backupReader::isBusy)
                 .add(badSectors::tick)
                 .add(witness::tick, witness::isBusy)

@@ -141,6 +141,11 @@ public final class PlaneEffects implements Effects {
     }
 
     @Override
+    public void requestIndexCheck() {
+        effects.add(new DataEffect.TellControl(new ControlEvent.CheckIndexes()));
+    }
+
+    @Override
     public void partitionReceived(Proposal.Id proposal, int partition, long keys, long bytes) {
         effects.add(new DataEffect.TellControl(new ControlEvent.PartitionReceived(proposal, partition, keys, bytes)));
     }

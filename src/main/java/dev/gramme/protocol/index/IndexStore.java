@@ -6,6 +6,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
@@ -33,6 +34,9 @@ public interface IndexStore {
     boolean isIncomplete(int partition);
 
     boolean isWritable();
+
+    /** Whether this node has all that {@code owner} held of the partition at that time. If not, starts an exchange. */
+    boolean catchUpWith(NodeId owner, int partition, long sinceNanos);
 
     /**
      * Merges states of any of this loop's partitions, in one write.

@@ -61,8 +61,8 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** Removes the entries and marks in the range that belong to dropped indexes. */
     record Removal(KeyRange range) implements Step {}
 
-    /** Stores the partition's mark for one index. */
-    record Mark(Key mark) implements Step {}
+    /** Stores the partition's mark for one index, with a {@linkplain RequestedChecks level}. */
+    record Mark(Key mark, long level) implements Step {}
 
     final int partition;
 
@@ -184,8 +184,11 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                 }
             }
             case Mark mark -> {
-                EntryState now =
-                        new EntryState(HybridLogicalClock.firstOf(event.now().wallMillis()), true, 0);
+                EntryState now = new EntryState(
+                        HybridLogicalClock.firstOf(event.now().wallMillis()),
+                        true,
+                        0,
+                        RequestedChecks.valueOf(mark.level));
                 addUpdate(mark.mark, now.after(store.read(partition, mark.mark).latestTime()), added);
             }
         }

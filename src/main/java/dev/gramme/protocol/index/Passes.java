@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Schedules the {@linkplain Pass passes} of one data loop. Writes normally keep the entries up to date, but failures
  * may leave wrong ones. A partition needs a pass if an index is new or dropped, if a {@linkplain RoutineChecks routine
- * check} is due, if an operator asks for a repair, or if its values were copied here in bulk, which updates no index.
+ * check} or a {@linkplain RequestedChecks requested one} is due, if an operator asks for a repair, or if its values
+ * were copied here in bulk, which updates no index.
  *
  * <p>The scheduler checks one partition after the other, if this node is the first of its owners that is up. It does so
  * whenever the buckets or the members change, and at least every hour.
@@ -64,6 +65,7 @@ final class Passes {
     private final DeliveryQueue queue;
     private final EntryRequests requests;
     private final RoutineChecks routine;
+    private final RequestedChecks requested;
     private final ArrayDeque<Pass> running = new ArrayDeque<>();
     private final PolledPage<Stored> listing = new PolledPage<>(BackgroundWork.INDEXES);
 
@@ -98,6 +100,7 @@ final class Passes {
         this.queue = queue;
         this.requests = requests;
         this.routine = new RoutineChecks(self, loopPartitions);
+        this.requested = new RequestedChecks(self, store);
     }
 
     void checkAgain() {
@@ -203,6 +206,7 @@ final class Passes {
             }
             List<Pass.Step> steps = new ArrayList<>();
             RoutineChecks.OfPartition checks = routine.of(indexed, stored.sizes, event);
+            requested.observe(indexed, event.nanos());
             indexed.forEach(bucket -> addDue(bucket, partition, checks, steps, event));
             addRemovals(stored, allMarks, steps, event);
             repairs.remove(partition);
@@ -238,18 +242,30 @@ final class Passes {
             boolean isBuilt = passed.isPresent() || index.isBuilt();
             long ageMillis =
                     event.now().wallMillis() - HybridLogicalClock.millis(Math.max(passed.time(), index.createdTime()));
-            if (isAsked || !isBuilt || checks.begins(bucket, index, ageMillis)) {
+            long level = RequestedChecks.levelOf(passed);
+            long wantedLevel = RequestedChecks.wantedLevel(
+                    bucket, index, partition, event.cluster().view());
+            boolean isRequested = wantedLevel > level && isCaughtUp(partition, event);
+            if (isRequested || isAsked || !isBuilt || checks.begins(bucket, index, ageMillis)) {
                 due.add(index);
-                if (isBuilt) {
+                if (isBuilt || isRequested) {
                     afterwards.add(new Pass.Doubts(entriesOf(hidden)));
                 }
-                afterwards.add(new Pass.Mark(mark));
+                afterwards.add(new Pass.Mark(mark, isRequested ? wantedLevel : level));
             }
         }
         if (!due.isEmpty()) {
             steps.add(new Pass.Values(KeyRange.all(bucket.bucket()).in(bucket), due));
             steps.addAll(afterwards);
         }
+    }
+
+    private boolean isCaughtUp(int partition, EventContext event) {
+        boolean isCaughtUp = requested.catchUp(partition, event.cluster().view());
+        if (!isCaughtUp) {
+            checkAgainSoon(event);
+        }
+        return isCaughtUp;
     }
 
     private static void addRemovals(Stored stored, KeyRange allMarks, List<Pass.Step> steps, EventContext event) {

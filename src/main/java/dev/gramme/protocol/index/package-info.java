@@ -39,10 +39,11 @@
  *
  * <p>The argument fails for an owner that never gets the final state, if no other owner corrects its last update: it
  * loses its disk, is removed, or gives the partition away, also because its join is cancelled. So the first owner of
- * each partition makes a {@linkplain Pass pass} {@linkplain RoutineChecks regularly}, and when an operator asks for a
- * repair. It adds all entries of its values to the outbox again, and asks the owners of the values whether the entries
- * in its partition are still correct. The first pass builds a new index. Its {@linkplain PassMarks mark} is stored in
- * the partition itself, so all owners see it, and the index is built when all partitions have one.
+ * each partition makes a {@linkplain Pass pass} {@linkplain RoutineChecks regularly}, after
+ * {@linkplain IndexCheckTrigger each such event}, and when an operator asks for a repair. It adds all entries of its
+ * values to the outbox again, and asks the owners of the values whether the entries in its partition are still correct.
+ * The first pass builds a new index. Its {@linkplain PassMarks mark} is stored in the partition itself, so all owners
+ * see it, and the index is built when all partitions have one.
  *
  * <p>Values that arrive in a bulk copy bypass the outbox. Their new owner makes a pass instead, once the partition is
  * complete. If it restarts before, the updates of the other owners and the routine check remain.

@@ -151,10 +151,12 @@ public final class IncomingTransfers {
                 && !bulkCopies.isClosing(queue.element())) {
             int partition = queue.remove();
             List<NodeId> sources = event.cluster().view().sources(partition, self);
-            if (sources.isEmpty()) {
-                // No other node is left that held the partition.
-                IncompletePartitions incomplete = transferStore.incompletePartitions();
-                PartitionTransfer.markReceived(self, partition, incomplete.lossOf(partition), incomplete, event);
+            if (sources.isEmpty() && topology.gains(self, partition)) {
+                receiveAsLost(id, partition, event);
+                // One per tick, because each takes an fsync.
+                return;
+            } else if (sources.isEmpty()) {
+                // This is the only owner that is left, and its copy is as good as before.
                 event.out().partitionReceived(id, partition, 0, 0);
             } else {
                 SourceSelection selection = new SourceSelection(
@@ -170,6 +172,18 @@ public final class IncomingTransfers {
                 }
                 proceed(transfer, event);
             }
+        }
+    }
+
+    /** The change must not end before the loss is on the disk, or the empty copy would pass for an intact one. */
+    private void receiveAsLost(Proposal.Id id, int partition, EventContext event) {
+        IncompletePartitions incomplete = transferStore.incompletePartitions();
+        long loss = incomplete.lossOf(partition);
+        if (lossCheck.decide(partition, event) && loss == incomplete.lossOf(partition)) {
+            PartitionTransfer.markReceived(self, partition, loss, incomplete, event);
+            event.out().partitionReceived(id, partition, 0, 0);
+        } else {
+            queue.add(partition);
         }
     }
 

@@ -85,6 +85,11 @@ public interface PartialEffects extends Effects {
     }
 
     @Override
+    default void requestIndexCheck() {
+        throw unexpected("request for an index check");
+    }
+
+    @Override
     default void exchangeEnded(ExchangeReport exchangeReport, int left) {
         throw unexpected("exchange " + exchangeReport);
     }

@@ -9,6 +9,7 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
@@ -85,6 +86,11 @@ class PassesTest implements IndexStore {
     @Override
     public boolean isIncomplete(int partition) {
         return isIncomplete;
+    }
+
+    @Override
+    public boolean catchUpWith(NodeId owner, int partition, long sinceNanos) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

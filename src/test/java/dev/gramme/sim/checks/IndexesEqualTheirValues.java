@@ -13,8 +13,8 @@ import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.index.IndexCursor;
 import dev.gramme.protocol.index.IndexQuery;
@@ -25,6 +25,8 @@ import dev.gramme.sim.SimStore;
 import dev.gramme.sim.clients.IndexedBucket;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.Losses;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -36,22 +38,20 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that each index of a healed cluster is built, and lists exactly the values that have its fields, in their
- * order, at every owner. Nothing may be left of a dropped index. Outboxes alone must achieve that, unless a node has
- * lost data or given a partition away: only then does the checker ask for a repair.
+ * order, at every owner. Nothing may be left of a dropped index. The nodes must achieve that without an operator.
  */
 public final class IndexesEqualTheirValues {
     private static final long LIMIT_NANOS = 60 * Timeline.SECOND;
-
-    /** Longer than two owners need to compare a partition. */
-    private static final long BEFORE_REPAIR_NANOS = 15 * Timeline.SECOND;
 
     private record Found(int due, FullName name) {}
 
     private final SimCluster cluster;
     private final List<IndexedBucket> buckets;
+    private final List<String> wrongEntries = new ArrayList<>();
     private SortedMap<Key, VersionSet> states = new TreeMap<>();
     private long wallMillis;
 
@@ -64,32 +64,37 @@ public final class IndexesEqualTheirValues {
         if (buckets.isEmpty()) {
             return List.of();
         }
-        if (!remainingAfter(BEFORE_REPAIR_NANOS).isEmpty() && mayHaveLostUpdates()) {
-            cluster.serving().forEach(process -> process.postToDataPlanes(new DataEvent.RepairNow(null)));
-        }
-        return remainingAfter(LIMIT_NANOS);
-    }
-
-    private boolean mayHaveLostUpdates() {
-        return cluster.history().losses().anyDiskLost()
-                || cluster.history().losses().maxUnsyncedNanos() > 0
-                || cluster.rings().settled().version() > 1
-                // A node also gives away what it has received for a change of the ring that was cancelled.
-                || cluster.metricEvents().containsKey(MetricEvent.PARTITION_DROPPED);
-    }
-
-    private List<String> remainingAfter(long mostNanos) {
         Timeline timeline = cluster.timeline();
-        long deadline = timeline.nowNanos() + mostNanos;
+        long deadline = timeline.nowNanos() + LIMIT_NANOS;
         List<String> remaining = remaining();
-        while (!remaining.isEmpty() && timeline.nowNanos() < deadline) {
+        while (!(remaining.isEmpty() && wrongEntries.isEmpty()) && timeline.nowNanos() < deadline) {
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND / 2);
             remaining = remaining();
         }
-        return remaining;
+        return Stream.concat(
+                        remaining.stream(),
+                        wrongEntries.stream()
+                                .filter(wrong -> cluster.history().tally().judges(getClass(), excuse())))
+                .toList();
     }
 
+    /** Returns why no node may have requested the check that a wrong entry needs. */
+    private @Nullable Excuse excuse() {
+        Losses losses = cluster.history().losses();
+        if (losses.nodesWith(Losses.Kind.UNWITNESSED_ROLLBACK, 0, Long.MAX_VALUE) > 0) {
+            return Excuse.COPIES_LOST;
+        }
+        boolean mayHaveLostUpdates = losses.anyDiskLost()
+                || losses.maxUnsyncedNanos() > 0
+                || cluster.metricEvents().containsKey(MetricEvent.PARTITION_DROPPED);
+        return mayHaveLostUpdates && cluster.olderVersions().oldestFormatOfRun() < Formats.TAGGED_PROPERTIES
+                ? Excuse.OLDER_MEMBER
+                : null;
+    }
+
+    /** Finds the {@link #wrongEntries}, and returns what else is amiss. */
     private List<String> remaining() {
+        wrongEntries.clear();
         states = statesOfFirstOwners();
         wallMillis = latestMillis();
         List<String> remaining = new ArrayList<>();
@@ -110,9 +115,9 @@ public final class IndexesEqualTheirValues {
             for (Index index : properties.indexes().all()) {
 
                 checkBuilt(Entries.bucketOf(bucket.name, index), remaining);
-                IndexedBucket.CITIES.forEach(city -> compare(properties, index, city, remaining));
+                IndexedBucket.CITIES.forEach(city -> compare(properties, index, city));
                 if (index.isOverArray()) {
-                    checkNoneIsLeftOver(properties, index, remaining);
+                    checkNoneIsLeftOver(properties, index);
                 }
             }
         }
@@ -144,14 +149,14 @@ public final class IndexesEqualTheirValues {
         }
     }
 
-    private void compare(BucketProperties bucket, Index index, String city, List<String> remaining) {
+    private void compare(BucketProperties bucket, Index index, String city) {
         List<FullName> expected = expected(bucket, index, city);
         cluster.history().tally().judged(getClass(), expected.size());
         IndexQuery query = new IndexQuery(bucket.bucket(), index, Bytes.utf8(city), null, null, null, false);
         for (int replica = 0; replica < cluster.rings().settled().owners(0).size(); replica++) {
             List<FullName> listed = listed(bucket, query, replica);
             if (!listed.equals(expected)) {
-                remaining.add(Entries.bucketOf(bucket.bucket(), index) + " lists " + listed + " for " + city
+                wrongEntries.add(Entries.bucketOf(bucket.bucket(), index) + " lists " + listed + " for " + city
                         + " at owner " + replica + ", not " + expected);
             }
         }
@@ -183,7 +188,7 @@ public final class IndexesEqualTheirValues {
     }
 
     /** A query would hide some of these, because it reads their values. */
-    private void checkNoneIsLeftOver(BucketProperties bucket, Index index, List<String> remaining) {
+    private void checkNoneIsLeftOver(BucketProperties bucket, Index index) {
         String hidden = Entries.bucketOf(bucket.bucket(), index);
         states.forEach((entry, state) -> {
             if (entry.bucket().equals(hidden)
@@ -191,7 +196,7 @@ public final class IndexesEqualTheirValues {
                 Key key = Entries.valueOf(entry, cluster.partitions());
                 if (!Entries.of(key, resolved(bucket, key), List.of(index), cluster.partitions())
                         .containsKey(entry)) {
-                    remaining.add(entry + " is left of an earlier value");
+                    wrongEntries.add(entry + " is left of an earlier value");
                 }
             }
         });

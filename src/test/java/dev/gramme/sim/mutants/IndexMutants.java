@@ -8,6 +8,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
@@ -104,11 +105,11 @@ final class IndexMutants {
         }
     }
 
-    /** A repair compares the owners of the entries with each other, and not with the values. */
+    /** No node has the indexes checked after a loss. */
     static final class NeverChecksEntries implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof DataEvent.RepairNow ? new DataEvent.Tick() : event;
+            return event instanceof ControlEvent.CheckIndexes ? new ControlEvent.Tick() : event;
         }
     }
 

@@ -61,7 +61,8 @@ final class PlanWarnings {
                 .count();
         if (lost > 0) {
             warnings.add(lost + " partitions lose all their copies, because all their owners are removed: bring one of "
-                    + excluded + " back first");
+                    + excluded + " back first. Otherwise their missing keys get 503 until you restore a backup"
+                    + " with `gramme restore --lost`, and run `gramme accept-loss --yes`");
         }
         strongKeys(before, excluded, warnings);
         int moves = RingDiff.between(before, after).gained().size();
@@ -155,6 +156,19 @@ final class PlanWarnings {
                 ? List.of()
                 : List.of(affected + " run an older version, which does not merge the copies of a partition that is"
                         + " left with fewer owners: upgrade them first, or acknowledged writes may be lost");
+    }
+
+    /** @param older the nodes whose version takes a partition without any source for intact, and says so to others */
+    static List<String> ofForgottenLosses(Ring before, Ring after, SortedSet<NodeId> excluded, List<NodeId> older) {
+        List<NodeId> affected = older.stream()
+                .filter(node -> IntStream.range(0, after.partitions())
+                        .anyMatch(p -> after.owns(node, p) && excluded.containsAll(before.owners(p))))
+                .toList();
+        return affected.isEmpty()
+                ? List.of()
+                : List.of(affected + " run an older version, which does not record that a partition has lost all its"
+                        + " copies: upgrade them first, or lost keys will get 404, and backups without them will count"
+                        + " as complete");
     }
 
     /** The further warnings of a cluster whose zones are far apart. */

@@ -10,6 +10,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -82,15 +83,20 @@ final class RingPlanner {
         warnings.addAll(PlanWarnings.of(settled, after, excluded));
         warnings.addAll(ChosenQuorums.warnings(changeValidator.buckets(), settled, after));
         warnings.addAll(PlanWarnings.ofConfiguredZones(after, records.values()));
-        List<NodeId> older = records.values().stream()
-                .filter(record -> record.wireFormat() < Formats.SHRINKING)
-                .map(MemberDescriptor::id)
-                .toList();
-        warnings.addAll(PlanWarnings.ofOlderMembers(settled, after, older));
+        warnings.addAll(PlanWarnings.ofOlderMembers(settled, after, olderThan(Formats.SHRINKING, records.values())));
+        warnings.addAll(PlanWarnings.ofForgottenLosses(
+                settled, after, excluded, olderThan(Formats.INHERITED_LOSSES, records.values())));
         if (hasSites) {
             warnings.addAll(PlanWarnings.ofSites(settled, after, excluded));
         }
         return new ClusterCommandOutcome("", plan(after, draft.changes(), excluded, warnings));
+    }
+
+    private static List<NodeId> olderThan(int format, Collection<MemberDescriptor> records) {
+        return records.stream()
+                .filter(record -> record.wireFormat() < format)
+                .map(MemberDescriptor::id)
+                .toList();
     }
 
     /**

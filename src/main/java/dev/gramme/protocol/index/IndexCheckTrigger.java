@@ -1,0 +1,78 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * Decides when one data loop {@linkplain dev.gramme.model.bucket.IndexCheckRequest requests a check} of all indexes. Entries
+ * lie apart from their values, so a loss in one partition may leave wrong entries in any other.
+ *
+ * <p>A check is due when this node has rebuilt its last partition, when a loss is accepted, and when a ring change ends
+ * or is cancelled, because former owners drop their outboxes. A crash in the moment before the catalogue has the
+ * request leaves the work to the routine check.
+ */
+public final class IndexCheckTrigger {
+    private final NodeId self;
+    private final boolean watchesRing;
+    private final IncompletePartitions incomplete;
+    private final BooleanSupplier hasRecovered;
+    private Topology topology;
+    private boolean isDue;
+
+    /**
+     * @param watchesRing true for one loop of the node
+     * @param hasRecovered whether a partition of this loop was rebuilt, or its loss accepted, since the last call
+     */
+    public IndexCheckTrigger(
+            NodeId self,
+            boolean watchesRing,
+            IncompletePartitions incomplete,
+            BooleanSupplier hasRecovered,
+            Topology topology) {
+        this.self = self;
+        this.watchesRing = watchesRing;
+        this.incomplete = incomplete;
+        this.hasRecovered = hasRecovered;
+        this.topology = topology;
+    }
+
+    public void updatesMayBeLost() {
+        isDue = true;
+    }
+
+    public void topologyChanged(Topology next) {
+        isDue |= watchesRing && topology.target() != null && next.target() == null;
+        topology = next;
+    }
+
+    public void tick(EventContext event) {
+        // While any partition is incomplete, the loop that rebuilds the last one will ask.
+        isDue |= hasRecovered.getAsBoolean() && isNodeComplete();
+        ClusterView view = event.cluster().view();
+        if (!isDue || !view.serves(self)) {
+            return;
+        }
+        if (!event.cluster().buckets().hasAny(Catalogue.Kind.INDEXED)) {
+            // A node with an empty disk may not know the buckets before it has heard from most members.
+            isDue = !view.isCurrent();
+        } else if (view.newestFormatOfAll() >= Formats.TAGGED_PROPERTIES
+                && view.nodesNotUnderstanding(Formats.TAGGED_PROPERTIES).isEmpty()) {
+            isDue = false;
+            event.out().requestIndexCheck();
+        }
+    }
+
+    private boolean isNodeComplete() {
+        Ring ring = topology.settled();
+        return IntStream.range(0, ring.partitions())
+                .noneMatch(partition -> incomplete.isIncomplete(partition) && ring.owns(self, partition));
+    }
+}
