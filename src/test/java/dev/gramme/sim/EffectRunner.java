@@ -135,6 +135,7 @@ final class EffectRunner {
             case DataEffect.TellControl told -> {
                 if (told.event() instanceof ControlEvent.PartitionReceived received) {
                     cluster.ringChangeRules().received(node.id(), received);
+                    noteLoss(received.partition(), process.topologyOf(loop));
                 }
                 process.post(told.event());
             }
@@ -142,6 +143,13 @@ final class EffectRunner {
             case DataEffect.ExchangeEnded report -> process.note(report);
             case DataEffect.VersionAltered altered -> process.note(altered);
             case DataEffect.PurgeRoundEnded report -> process.note(report);
+        }
+    }
+
+    private void noteLoss(int partition, Topology topology) {
+        if (topology.settled().owners(partition).stream().noneMatch(topology::serves)) {
+            cluster.ringChangeRules().receivedWithoutSource(node, partition);
+            cluster.reached(RareCase.ALL_OWNERS_REMOVED);
         }
     }
 

@@ -48,6 +48,10 @@ final class MemberScenarios {
                     .withReplicas(2)
                     .withNodes(4, 5)
                     .withFaultSeconds(35),
+            Scenario.changing("all owners of a partition are removed", Fault.RETURN_AFTER_REMOVAL)
+                    .withReplicas(2)
+                    .withNodes(7, 7)
+                    .withFaultSeconds(26),
             Scenario.of("a rolling upgrade", Fault.ROLLING_UPGRADE, Fault.ISOLATE_ONE, Fault.CRASH)
                     .with(Feature.DOCUMENTS, Feature.STRONG_KEYS),
             Scenario.changing(

@@ -347,8 +347,12 @@ public final class NodeProcess {
     }
 
     public void backUp(int partition, BackupSection section, @Nullable Key after, Consumer<BackupReply> answer) {
-        int loop = LoopPartitions.loopOf(partition, planes.size());
-        post(loop, new DataEvent.BackUp(requests.backUp(loop, answer), new BackupRequest(partition, section, after)));
+        backUp(new BackupRequest(partition, section, after), answer);
+    }
+
+    public void backUp(BackupRequest asked, Consumer<BackupReply> answer) {
+        int loop = LoopPartitions.loopOf(asked.partition(), planes.size());
+        post(loop, new DataEvent.BackUp(requests.backUp(loop, answer), asked));
     }
 
     /** Takes a step of a snapshot in all loops. */

@@ -53,6 +53,8 @@ public enum RareCase {
     BULK_DELETE_CANCELLED,
     /** Members returned after their removal from the ring. */
     REMOVED_MEMBERS_RETURNED,
+    /** A node gained a partition whose owners were all removed by force. */
+    ALL_OWNERS_REMOVED,
     /** A node restarted with a newer version than others. */
     NODE_UPGRADED
 }

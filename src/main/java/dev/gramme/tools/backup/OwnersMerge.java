@@ -68,18 +68,6 @@ final class OwnersMerge {
         }
     }
 
-    /** Merges the states of a key, as anti-entropy would. */
-    static Message.KeyState merged(List<Message.KeyState> copies) {
-        if (copies.size() == 1) {
-            return copies.getFirst();
-        }
-        VersionSet state = copies.stream()
-                .map(Message.KeyState::state)
-                .reduce(VersionSet::mergeAndRemember)
-                .orElseThrow();
-        return new Message.KeyState(copies.getFirst().key(), StateDigest.of(state), state);
-    }
-
     private void advance(@Nullable PageCursor cursor, Queue<Head> heads) throws UnavailableException {
         if (cursor != null) {
             lastAsked = cursor.source();

@@ -89,7 +89,7 @@ final class PartitionChanges {
         for (KeyFilter filter : filters(owners, increment)) {
             BitSet within = filter == KeyFilter.Kind.ALL ? leaves : new BitSet();
             owners.read(filter, owner -> owner.states(partition, within, filter), copies -> {
-                Message.KeyState merged = OwnersMerge.merged(copies);
+                Message.KeyState merged = Increment.merged(copies);
                 if (increment.offer(merged)) {
                     writer.add(merged);
                 }

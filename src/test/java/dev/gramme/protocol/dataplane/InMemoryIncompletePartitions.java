@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /** The incomplete partitions of a node in memory: none, until a test marks some. */
 public final class InMemoryIncompletePartitions implements IncompletePartitions {
-    /** Runs before a partition is marked incomplete, and may throw as a failing disk does. */
+    /** Runs before a partition is marked incomplete or damaged, and may throw as a failing disk does. */
     public Runnable marking = () -> {};
 
     public boolean hasRejoined;
@@ -57,6 +57,9 @@ public final class InMemoryIncompletePartitions implements IncompletePartitions 
 
     @Override
     public void setDamaged(int partition, long loss, boolean isDamaged) {
+        if (isDamaged) {
+            marking.run();
+        }
         if (lossOf(partition) == loss) {
             damaged.set(partition, isDamaged);
         }

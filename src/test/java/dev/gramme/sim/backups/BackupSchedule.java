@@ -1,17 +1,14 @@
 package dev.gramme.sim.backups;
 
-import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.backup.sources.BackupSources;
-import dev.gramme.protocol.backup.sources.MergedCatalogue;
-import dev.gramme.protocol.backup.sources.PartitionRead;
+import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -19,14 +16,20 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes one backup after another, each through a random node, and has the complete ones checked. */
+/**
+ * Starts the backups of a cluster, which share one archive. While it is running, it makes one after another, each
+ * through a random node, and has the complete ones checked.
+ */
 public final class BackupSchedule {
+    /** The shares of the other nodes that a scheduled backup can't reach. */
+    private static final List<Double> UNREACHABLE = List.of(0.0, 0.0, 0.0, 0.0, 0.3, 0.3, 0.9);
+
     private final SimCluster cluster;
     private final Randomness dice;
+    private final Map<Integer, SimChain> chains = new TreeMap<>();
     private @Nullable SimCluster otherInstallation;
     private boolean isRunning;
 
@@ -44,7 +47,7 @@ public final class BackupSchedule {
         isRunning = true;
         cluster.timeline().after(dice.between(200, 2_500) * Timeline.MILLI, () -> {
             if (isRunning) {
-                backUp();
+                backUpAndCheck();
                 begin();
             }
         });
@@ -58,29 +61,52 @@ public final class BackupSchedule {
         return isRunning;
     }
 
-    private void backUp() {
-        List<NodeProcess> serving = cluster.serving();
-        if (serving.isEmpty()) {
-            return;
+    private void backUpAndCheck() {
+        // A slow backup meets faults and ring changes between any two of its requests.
+        long pauseNanos = (dice.chance(0.3) ? 150 : 2) * Timeline.MILLI;
+        start(
+                /* isOfOneNode= */ false,
+                dice.pick(UNREACHABLE),
+                new SimBackup.Manner(pauseNanos, /* asksAllForHints= */ false),
+                this::check);
+    }
+
+    /** Starts a backup outside the schedule. Returns null if no member is working. */
+    public @Nullable SimBackup backUp(boolean isOfOneNode) {
+        return start(isOfOneNode, /* unreachable= */ 0, SimBackup.Manner.THOROUGH, ended -> {});
+    }
+
+    private @Nullable SimBackup start(
+            boolean isOfOneNode, double unreachable, SimBackup.Manner manner, Consumer<SimBackup> done) {
+        List<NodeProcess> working = cluster.serving().stream()
+                .filter(process -> nodeAt(process.node()).isWorking())
+                .toList();
+        if (working.isEmpty()) {
+            return null;
         }
-        NodeProcess named = dice.pick(serving);
+        NodeProcess named = dice.pick(working);
+        Map<NodeId, SimSource> nodes = survey(named, unreachable);
+        MemberReport first = nodes.get(named.node()).report();
+        BackupSources sources = isOfOneNode
+                ? BackupSources.ofNode(first)
+                : BackupSources.ofCluster(
+                        first, nodes.values().stream().map(SimSource::report).toList());
+        SimBackup backup = new SimBackup(cluster, dice, sources, nodes, manner, done.andThen(this::archive));
+        backup.begin(chains);
+        return backup;
+    }
+
+    private Map<NodeId, SimSource> survey(NodeProcess named, double unreachable) {
         SortedSet<NodeId> listed = new TreeSet<>(named.topology().members());
         listed.addAll(named.view().nonMembers());
-        double unreachable = dice.chance(0.4) ? 0.3 : 0;
         SortedMap<NodeId, SimSource> answering = new TreeMap<>();
         for (NodeId id : listed) {
             SimNode node = nodeAt(id);
             if (node.isWorking() && (id.equals(named.node()) || !dice.chance(unreachable))) {
-                answering.put(id, new SimSource(node));
+                answering.put(id, new SimSource(node, cluster.timeline()));
             }
         }
-        if (answering.get(named.node()) instanceof SimSource first) {
-            read(
-                    BackupSources.ofCluster(
-                            first.report(),
-                            answering.values().stream().map(SimSource::report).toList()),
-                    answering);
-        }
+        return answering;
     }
 
     private SimNode nodeAt(NodeId id) {
@@ -91,40 +117,19 @@ public final class BackupSchedule {
                 .orElseGet(() -> cluster.node(id));
     }
 
-    private void read(BackupSources sources, Map<NodeId, SimSource> nodes) {
-        List<Catalogue> catalogues =
-                sources.members().stream().map(id -> nodes.get(id).catalogue()).toList();
-        MadeBackup backup = new MadeBackup(
-                cluster.timeline().nowNanos(),
-                sources.members(),
-                new TreeMap<>(),
-                new BitSet(),
-                new MergedCatalogue(),
-                catalogues);
-        cluster.tampering()
-                .cataloguesToMerge(catalogues)
-                .forEach(each -> backup.buckets().add(after -> MergedCatalogue.page(each, after)));
-        // A slow backup meets faults and ring changes between any two of its requests.
-        long stepNanos = (dice.chance(0.3) ? 150 : 2) * Timeline.MILLI;
-        Consumer<Runnable> later = step -> cluster.timeline().after(dice.exponential(stepNanos), step);
-        BitSet complete = new BitSet();
-        IntStream.range(0, cluster.partitions())
-                .forEach(partition -> new SimPartitionBackup(partition, nodes, later, (read, states) -> {
-                            complete.set(partition, cluster.tampering().isComplete(read));
-                            backup.ofAllMembers().set(partition, read.isOfAllMembers());
-                            backup.states().putAll(states);
-                            if (complete.cardinality() == cluster.partitions()) {
-                                completed(backup, nodes);
-                            }
-                        })
-                        .attempt(new PartitionRead(sources, partition, /* readsEveryOwner= */ false)));
+    private void archive(SimBackup backup) {
+        backup.partitions().forEach((number, partition) -> chains.put(number, partition.chain()));
     }
 
-    private void completed(MadeBackup backup, Map<NodeId, SimSource> nodes) {
+    private void check(SimBackup ended) {
+        if (!ended.isComplete()) {
+            return;
+        }
+        MadeBackup backup = ended.result();
         if (backup.ofAllMembers().isEmpty()) {
             cluster.reached(RareCase.BACKUP_COMPLETE_WITHOUT_A_MEMBER);
         }
-        if (nodes.values().stream().anyMatch(node -> node.report().target() != null)) {
+        if (ended.isDuringRingChange()) {
             cluster.reached(RareCase.BACKUP_COMPLETE_DURING_RING_CHANGE);
         }
         cluster.completeBackups().check(backup);

@@ -1,10 +1,11 @@
 package dev.gramme.sim.backups;
 
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.BackupPage;
-import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.BitSet;
 import java.util.List;
 
 /** The places at which a mutant changes how a backup is made. */
@@ -13,8 +14,12 @@ public interface BackupTampering {
         return report;
     }
 
-    default ReplicaStatus statusOfCopy(ReplicaStatus status) {
-        return status;
+    default BackupReply backupReply(BackupReply reply) {
+        return reply;
+    }
+
+    default BitSet leavesOfIncrement(BitSet changed) {
+        return changed;
     }
 
     default BackupPage hintPage(BackupPage page) {

@@ -2,114 +2,141 @@ package dev.gramme.sim.backups;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.BackupReply;
+import dev.gramme.protocol.backup.BackupRequest;
+import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.backup.PageFences;
 import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.BackupPage;
-import java.util.ArrayDeque;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
-import java.util.Queue;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the simulated nodes what a {@link PartitionRead} wants to know, with a pause after each answer. */
+/** One attempt to back up a partition. It asks the nodes what its {@link PartitionRead} wants to know. */
 final class SimPartitionBackup {
+    private final SimBackup backup;
     private final int partition;
-    private final Map<NodeId, SimSource> nodes;
-    private final Consumer<Runnable> later;
-    private final BiConsumer<PartitionRead, Map<Key, VersionSet>> done;
+    private final PartitionRead read;
+    private final SimChain previous;
     private final Map<NodeId, PageFences> fences = new TreeMap<>();
-    private final SortedMap<Key, VersionSet> hints = new TreeMap<>();
+    private final List<Message.KeyState> hints = new ArrayList<>();
 
-    SimPartitionBackup(
-            int partition,
-            Map<NodeId, SimSource> nodes,
-            Consumer<Runnable> later,
-            BiConsumer<PartitionRead, Map<Key, VersionSet>> done) {
+    SimPartitionBackup(SimBackup backup, int partition, PartitionRead read, SimChain previous) {
+        this.backup = backup;
         this.partition = partition;
-        this.nodes = nodes;
-        this.later = later;
-        this.done = done;
+        this.read = read;
+        this.previous = previous;
     }
 
-    void attempt(PartitionRead read) {
-        fences.clear();
-        hints.clear();
-        Queue<NodeId> holders = new ArrayDeque<>(read.members());
-        holders.removeIf(member -> !nodes.get(member).hadHints());
-        later.accept(() -> readHints(read, holders, null));
+    void begin() {
+        inTurn(
+                read.members().stream().filter(backup::mayHaveHints).iterator(),
+                (member, next) -> readHints(member, null, next),
+                this::readRoots);
     }
 
-    private void readHints(PartitionRead read, Queue<NodeId> holders, @Nullable Key after) {
-        if (holders.isEmpty()) {
-            readRoots(read);
-            return;
-        }
-        NodeId holder = holders.element();
-        BackupPage page = nodes.get(holder).hints(partition, after);
-        if (page == null) {
-            read.hintsFailed(holder);
+    /** Runs an asynchronous step for one item after the other. */
+    static <T> void inTurn(Iterator<T> items, BiConsumer<T, Runnable> step, Runnable done) {
+        if (items.hasNext()) {
+            step.accept(items.next(), () -> inTurn(items, step, done));
         } else {
-            noteFences(holder);
-            page.keyStates().forEach(hint -> hints.merge(hint.key(), hint.state(), VersionSet::mergeAndRemember));
+            done.run();
         }
-        Key next = page == null || page.complete()
-                ? null
-                : page.keyStates().getLast().key();
-        if (next == null) {
-            holders.remove();
-        }
-        later.accept(() -> readHints(read, holders, next));
     }
 
-    private void readRoots(PartitionRead read) {
-        NodeId owner = read.nextOwner();
-        if (owner == null) {
-            beginStates(read);
-            return;
-        }
-        if (nodes.get(owner).copy(partition) instanceof CopyState copy) {
-            noteFences(owner);
-            read.answered(owner, nodes.get(owner).root(partition), copy);
-        } else {
-            read.failed(owner);
-        }
-        later.accept(() -> readRoots(read));
-    }
-
-    private void beginStates(PartitionRead read) {
-        readStates(read, read.ownersToRead().iterator(), new TreeMap<>(hints));
-    }
-
-    private void readStates(PartitionRead read, Iterator<NodeId> owners, Map<Key, VersionSet> merged) {
-        if (!owners.hasNext()) {
-            if (read.nextAttempt(member -> fences.getOrDefault(member, PageFences.NONE))
-                    instanceof PartitionRead next) {
-                attempt(next);
-            } else {
-                done.accept(read, merged);
+    private void readHints(NodeId member, @Nullable Key after, Runnable done) {
+        ask(member, new BackupRequest(partition, BackupSection.HINTS, after), reply -> {
+            if (reply == null) {
+                read.hintsFailed(member);
+                done.run();
+                return;
             }
-            return;
-        }
-        NodeId owner = owners.next();
-        if (nodes.get(owner).copy(partition) instanceof CopyState copy && !read.hasWorsened(owner, copy)) {
-            noteFences(owner);
-            nodes.get(owner)
-                    .states(partition)
-                    .forEach((key, state) -> merged.merge(key, state, VersionSet::mergeAndRemember));
-            later.accept(() -> readStates(read, owners, merged));
+            // No simulation fills a page of hints, so the first one is cut short.
+            List<Message.KeyState> all = reply.page().keyStates();
+            BackupPage page = backup.cluster()
+                    .tampering()
+                    .hintPage(
+                            after == null && all.size() > 1
+                                    ? new BackupPage(true, all.subList(0, 1), false)
+                                    : reply.page());
+            hints.addAll(page.keyStates());
+            if (page.complete()) {
+                done.run();
+            } else {
+                readHints(member, page.keyStates().getLast().key(), done);
+            }
+        });
+    }
+
+    private void readRoots() {
+        if (read.nextOwner() instanceof NodeId owner) {
+            readRoot(owner);
+        } else if (hints.isEmpty() && read.roots().equals(List.of(previous.root()))) {
+            finish(previous);
         } else {
-            read.failed(owner);
-            later.accept(() -> beginStates(read));
+            readChanges();
         }
     }
 
-    private void noteFences(NodeId member) {
-        fences.merge(member, nodes.get(member).fences(partition), PageFences::with);
+    /** Each request builds some more of a tree that is not ready. */
+    private void readRoot(NodeId owner) {
+        ask(owner, new BackupRequest(partition, BackupSection.ROOT, null), reply -> {
+            if (reply == null) {
+                read.failed(owner);
+                readRoots();
+            } else if (reply.root() instanceof Long root) {
+                read.answered(owner, root, reply.copy());
+                readRoots();
+            } else {
+                readRoot(owner);
+            }
+        });
+    }
+
+    private void readChanges() {
+        List<NodeId> owners = read.ownersToRead();
+        if (owners.isEmpty()) {
+            finish(SimChain.EMPTY);
+        } else {
+            new SimIncrement(backup.cluster(), partition, previous, owners, hints, this::askOwner)
+                    .fetch(backup.dice(), this::finish);
+        }
+    }
+
+    /** If the owner fails, the increment begins again without it. */
+    private void askOwner(NodeId owner, BackupRequest request, Consumer<BackupReply> then) {
+        ask(owner, request, reply -> {
+            if (reply == null || read.hasWorsened(owner, reply.copy())) {
+                read.failed(owner);
+                readChanges();
+            } else {
+                then.accept(reply);
+            }
+        });
+    }
+
+    private void ask(NodeId member, BackupRequest request, Consumer<@Nullable BackupReply> then) {
+        backup.ask(member, request, reply -> {
+            if (reply != null) {
+                fences.merge(
+                        member, new PageFences(reply.fence(), reply.purgedFence(), reply.dated()), PageFences::with);
+            }
+            then.accept(reply);
+        });
+    }
+
+    private void finish(SimChain chain) {
+        if (read.nextAttempt(member -> fences.getOrDefault(member, PageFences.NONE)) instanceof PartitionRead next) {
+            new SimPartitionBackup(backup, partition, next, previous).begin();
+        } else {
+            PageFences all = fences.values().stream().reduce(PageFences.NONE, PageFences::with);
+            backup.ended(partition, new SimBackup.Partition(read, chain, all));
+        }
     }
 }

@@ -1,6 +1,7 @@
 /**
- * Backups that every simulation makes during its faults. The decisions are those of {@code gramme backup}. The reads go
- * to the simulated disks directly and cause no event in a node, so a seed does the same with or without its backups.
+ * The simulator's {@code gramme backup} and {@code gramme restore}. {@link SimBackup} is the only driver: it asks the
+ * nodes' real readers, and leaves verdicts and increments to the classes that the command uses. It replaces only the
+ * command's threads, HTTP requests and files.
  */
 @NullMarked
 package dev.gramme.sim.backups;

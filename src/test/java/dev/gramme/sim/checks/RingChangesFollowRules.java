@@ -31,6 +31,7 @@ import java.util.TreeMap;
  *   <li>A loop reports that it has caught up only when it has answered all requests from older topologies.
  *   <li>A new owner reports a partition as received only when its disk has everything that the disks of its sources had
  *       at the beginning of the transfer, promises included.
+ *   <li>If no source is left, its disk must say that the partition is lost.
  *   <li>A node that has dropped a partition mints with a new actor.
  *   <li>A node drops a hint for an owner that gives the partition away only when the next owner knows the hinted state
  *       or will get it through another hint.
@@ -112,6 +113,14 @@ public final class RingChangesFollowRules extends LiveChecker {
                 addFinding(self + " reports partition " + report.partition() + " as received, but its disk has "
                         + actual + " of " + entry.getKey() + " and its sources had " + entry.getValue());
             }
+        }
+    }
+
+    /** Call this when a node has received a partition whose owners are all being removed by force. */
+    public void receivedWithoutSource(SimNode node, int partition) {
+        judged();
+        if (!node.disk().incompletePartitions().isDamaged(partition)) {
+            addFinding(node.id() + " takes partition " + partition + " for intact, but all its owners are removed");
         }
     }
 

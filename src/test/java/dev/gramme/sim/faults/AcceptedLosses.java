@@ -6,6 +6,9 @@ import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
+import java.util.BitSet;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** An operator who runs {@code gramme accept-loss}, but only for partitions that the cluster may report as lost. */
@@ -14,7 +17,7 @@ final class AcceptedLosses {
 
     /** For the disk of a founder, which is the only owner. */
     static void ofAllPartitions(SimCluster cluster) {
-        keepAccepting(cluster, IntStream.range(0, cluster.partitions()).toArray());
+        keepAccepting(cluster, () -> IntStream.range(0, cluster.partitions()).toArray());
     }
 
     /** For a disk that is wiped while a partition has no other complete copy, as in a cluster's first seconds. */
@@ -24,8 +27,20 @@ final class AcceptedLosses {
                 .filter(partition -> ring.owns(wiped, partition) && !hasWitness(cluster, wiped, partition))
                 .toArray();
         if (partitions.length > 0) {
-            keepAccepting(cluster, partitions);
+            keepAccepting(cluster, () -> partitions);
         }
+    }
+
+    /** For members that are being removed by force. Another change may first give them further partitions. */
+    static void ofPartitionsOwnedOnlyBy(SimCluster cluster, Set<NodeId> removed) {
+        BitSet orphaned = new BitSet();
+        keepAccepting(cluster, () -> {
+            Ring ring = cluster.rings().settled();
+            IntStream.range(0, ring.partitions())
+                    .filter(partition -> removed.containsAll(ring.owners(partition)))
+                    .forEach(orphaned::set);
+            return orphaned.stream().toArray();
+        });
     }
 
     private static boolean hasWitness(SimCluster cluster, NodeId wiped, int partition) {
@@ -35,7 +50,8 @@ final class AcceptedLosses {
                         !cluster.node(owner).disk().incompletePartitions().isIncomplete(partition));
     }
 
-    private static void keepAccepting(SimCluster cluster, int[] partitions) {
+    private static void keepAccepting(SimCluster cluster, Supplier<int[]> mayBeLost) {
+        int[] partitions = mayBeLost.get();
         for (SimNode node : cluster.nodes()) {
             IncompletePartitions marks = node.disk().incompletePartitions();
             for (int partition : partitions) {
@@ -45,6 +61,6 @@ final class AcceptedLosses {
                 }
             }
         }
-        cluster.timeline().after(100 * Timeline.MILLI, () -> keepAccepting(cluster, partitions));
+        cluster.timeline().after(100 * Timeline.MILLI, () -> keepAccepting(cluster, mayBeLost));
     }
 }

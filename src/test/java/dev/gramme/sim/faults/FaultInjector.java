@@ -5,7 +5,7 @@ import dev.gramme.sim.Feature;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
-import dev.gramme.sim.clients.SimBackup;
+import dev.gramme.sim.backups.SimRestore;
 import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
@@ -373,7 +373,7 @@ public final class FaultInjector {
     }
 
     private void backUpAndRestore(Randomness dice, long nanos) {
-        SimBackup backup = new SimBackup(cluster, dice, () -> healed);
+        SimRestore backup = new SimRestore(cluster, dice, () -> healed);
         backup.backUp();
         timeline.after(nanos + Timeline.SECOND, () -> restoreBackup(backup));
         if (cluster.isPurging()) {
@@ -384,7 +384,7 @@ public final class FaultInjector {
         }
     }
 
-    private void restoreBackup(SimBackup backup) {
+    private void restoreBackup(SimRestore backup) {
         if (!healed) {
             backup.restore();
         }

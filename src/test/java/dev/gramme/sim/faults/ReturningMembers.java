@@ -39,6 +39,7 @@ final class ReturningMembers {
         timeline.after(dice.between(1, 4) * Timeline.SECOND, () -> {
             NetworkPartition split = new NetworkPartition(pickMembers(dice), false);
             goDown(split, dice);
+            AcceptedLosses.ofPartitionsOwnedOnlyBy(cluster, split.side());
             operator.run(new Operator.Task(
                     List.of(removal(split.side())),
                     contact -> !split.side().contains(contact),

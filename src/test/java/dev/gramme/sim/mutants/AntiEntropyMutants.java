@@ -106,6 +106,19 @@ public final class AntiEntropyMutants {
         }
     }
 
+    /** A new owner takes its empty copy for intact, although no former owner is left. */
+    static final class InheritsNoLoss implements Tampering {
+        @Override
+        public IncompletePartitions incompletePartitions(NodeId self, IncompletePartitions incompletePartitions) {
+            return new DelegatingPartitions(incompletePartitions) {
+                @Override
+                public void setDamaged(int partition, long loss, boolean isDamaged) {
+                    super.setDamaged(partition, loss, isDamaged && isDamaged(partition));
+                }
+            };
+        }
+    }
+
     private static class DelegatingPartitions implements IncompletePartitions {
         private final IncompletePartitions incompletePartitions;
 

@@ -1,12 +1,15 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.CopyState;
 import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.Tampering;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -23,11 +26,32 @@ final class BackupMutants {
         }
     }
 
-    /** A backup counts an owner that is being rebuilt. */
+    /** A backup counts an owner that is being rebuilt, as one with an empty copy. */
     static final class CountsIncompleteCopies implements Tampering {
         @Override
-        public ReplicaStatus statusOfCopy(ReplicaStatus status) {
-            return status == ReplicaStatus.NOT_OWNER ? status : ReplicaStatus.OK;
+        public BackupReply backupReply(BackupReply reply) {
+            if (reply.status() != ReplicaStatus.INCOMPLETE && reply.status() != ReplicaStatus.DAMAGED) {
+                return reply;
+            }
+            return new BackupReply(
+                    ReplicaStatus.OK,
+                    CopyState.INTACT,
+                    new BackupPage(true, List.of(), true),
+                    PurgeFence.HIGHEST,
+                    PurgeFence.NONE,
+                    PurgeFence.NONE,
+                    /* root= */ 0L,
+                    List.of());
+        }
+    }
+
+    /** An increment overlooks the last Merkle leaf that has changed, and reads the first leaf instead. */
+    static final class SkipsChangedLeaf implements Tampering {
+        @Override
+        public BitSet leavesOfIncrement(BitSet changed) {
+            BitSet read = changed.get(0, Math.max(0, changed.length() - 1));
+            read.set(0);
+            return read;
         }
     }
 

@@ -254,6 +254,11 @@ enum Mutant {
             "a snapshot restored twice + SLOW_READS + LATE_TIMERS + SMALL_PAGES + ITEMS",
             CompleteBackupsHaveEverything.class,
             BackupMutants.CountsIncompleteCopies::new),
+    BACKS_UP_TOO_FEW_LEAVES("no faults", CompleteBackupsHaveEverything.class, BackupMutants.SkipsChangedLeaf::new),
+    FORGETS_LOSS_OF_ALL_OWNERS(
+            "all owners of a partition are removed",
+            RingChangesFollowRules.class,
+            AntiEntropyMutants.InheritsNoLoss::new),
     BACKS_UP_ONE_PAGE_OF_HINTS(
             "a member misses new buckets", CompleteBackupsHaveEverything.class, BackupMutants.ReadsOneHintPage::new),
     BACKS_UP_FOREIGN_VOLUMES(

@@ -10,7 +10,6 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Version;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.backup.CopyState;
@@ -22,16 +21,17 @@ import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
+import dev.gramme.sim.backups.SimBackup;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A simulated cluster with one client, which waits for each answer and repeats requests that have failed. */
 final class DrivenCluster {
@@ -119,25 +119,26 @@ final class DrivenCluster {
         return value == null ? "" : value.content().value().text();
     }
 
-    /** Returns the states that the owners have, merged. */
+    /** Returns the states of a complete backup. */
     List<Message.KeyState> backUp() {
-        settle();
-        List<BackupReply> replies = new ArrayList<>();
-        for (int partition = 0; partition < cluster.partitions(); partition++) {
-            for (NodeId owner : cluster.rings().settled().owners(partition)) {
-                cluster.node(owner).process().backUp(partition, BackupSection.STATES, null, replies::add);
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            settle();
+            if (tryToBackUp() instanceof SimBackup backup && backup.isComplete()) {
+                return backup.states();
             }
+            pass.accept(200);
         }
-        for (int i = 0; i < 1_000 && replies.size() < cluster.scenario().replicas() * cluster.partitions(); i++) {
+        throw new Unanswered("no backup is complete");
+    }
+
+    /** Returns null if no member is working. */
+    @Nullable
+    SimBackup tryToBackUp() {
+        SimBackup backup = cluster.backups().backUp(/* isOfOneNode= */ false);
+        for (int i = 0; i < 3_000 && backup != null && !backup.isOver(); i++) {
             pass.accept(10);
         }
-        SortedMap<Key, VersionSet> states = new TreeMap<>();
-        replies.stream()
-                .flatMap(reply -> reply.page().keyStates().stream())
-                .forEach(record -> states.merge(record.key(), record.state(), VersionSet::mergeAndRemember));
-        return states.entrySet().stream()
-                .map(each -> new Message.KeyState(each.getKey(), 0, each.getValue()))
-                .toList();
+        return backup;
     }
 
     /** Returns the Merkle leaves of the owners that send them from an intact copy. */

@@ -21,25 +21,33 @@ import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.backup.CopyState;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.backups.SimBackup;
+import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.faults.FaultInjector;
 import dev.gramme.sim.history.Bucket;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Destroys the file of one partition at all its owners, or at all but one. Nodes then crash, lose their disks and join,
- * and at last an operator restores a backup and accepts the loss.
+ * Destroys one partition at all its owners, or at all but one: their files, their disks or their machines, which are
+ * then replaced or removed. Nodes then crash, lose their disks and join, and at last an operator restores a backup and
+ * accepts the loss.
  *
  * <p>The checker demands that no read, listing or backup passes a lost key off as absent, that no lost name is given
  * out again, and that sloppy writes go on. If an owner was spared, the cluster must heal without the operator.
@@ -116,7 +124,12 @@ final class LossSimulation {
 
     private void destroyCopies(List<SimNode> owners) {
         // Only a node that keeps its disk can tell that the cluster is not new.
-        if (cluster.nodes().size() > owners.size() && dice.chance(0.3)) {
+        boolean hasWitness = cluster.nodes().size() > owners.size();
+        if (hasWitness && dice.chance(0.5)) {
+            destroyMachines(owners);
+            return;
+        }
+        if (hasWitness && dice.chance(0.4)) {
             owners.forEach(this::wipe);
             return;
         }
@@ -127,6 +140,55 @@ final class LossSimulation {
                 owner.quarantineCorruptPartition(partition, RareCase.CORRUPT_RECORD_READ);
             }
         }
+    }
+
+    /** One of several may only lose its disk. Changes that are committed one at a time wait for the later ones. */
+    private void destroyMachines(List<SimNode> owners) {
+        int wiped = owners.size() > 1 && dice.chance(0.25) ? 1 : 0;
+        List<SimNode> dead = owners.subList(wiped, owners.size());
+        dead.forEach(cluster.pool()::destroy);
+        owners.subList(0, wiped).forEach(this::wipe);
+        List<ClusterCommand.Stage> stages =
+                dead.stream().map(this::replacementOrRemoval).toList();
+        pass(10_000);
+        boolean isOneAtATime = dice.chance(0.4);
+        for (ClusterCommand.Stage stage : stages) {
+            administer(stage);
+            pass(1_000);
+            if (isOneAtATime || stage.equals(stages.getLast())) {
+                administer(new ClusterCommand.Commit(Objects.requireNonNull(
+                                administer(new ClusterCommand.Plan()).plan())
+                        .id()));
+                pass(1_000);
+            }
+        }
+        for (int i = 0; i < 60 && !areDeadMembersGone(); i++) {
+            pass(1_000);
+        }
+        if (!areDeadMembersGone()) {
+            throw new DrivenCluster.Unanswered("the dead members stay in the ring");
+        }
+    }
+
+    private ClusterCommand.Stage replacementOrRemoval(SimNode dead) {
+        if (cluster.nodes().size() >= cluster.scenario().replicas() && dice.chance(0.6)) {
+            return Operator.stage(StagedChange.Kind.REMOVE, dead.id());
+        }
+        SimNode successor = cluster.pool().addLike(dead.claim());
+        successor.start();
+        return Operator.replace(dead.id(), successor.id());
+    }
+
+    private ClusterCommandOutcome administer(ClusterCommand command) {
+        return client.ask(
+                (node, answer) -> node.administer(command, answer),
+                outcome -> outcome.refusal().isEmpty());
+    }
+
+    private boolean areDeadMembersGone() {
+        return cluster.serving().stream()
+                .allMatch(node -> Collections.disjoint(
+                        node.topology().members(), cluster.pool().destroyed()));
     }
 
     private void wipe(SimNode node) {
@@ -145,6 +207,9 @@ final class LossSimulation {
             pass(5_000);
         }
         probe();
+        expect(
+                !(client.tryToBackUp() instanceof SimBackup backup && backup.isComplete()),
+                "a backup is complete without the lost keys");
         expect(client.read(later).equals("later"), "a write after the loss is missing");
     }
 

@@ -35,6 +35,7 @@ class LossSimulationTest {
                 "is read as absent",
                 "a listing omits",
                 "a backup omits",
+                "a backup is complete",
                 "given out twice",
                 "the backup is rejected"
             })

@@ -1,7 +1,9 @@
 package dev.gramme.protocol.backup.chain;
 
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.backup.restore.StateKind;
+import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -43,6 +45,18 @@ public final class Increment {
     public boolean keepIfUnchanged(List<Message.KeyState> copies) {
         Message.KeyState first = copies.getFirst();
         return copies.stream().allMatch(copy -> copy.digest() == first.digest()) && before.tickOff(first, partitions);
+    }
+
+    /** Merges the states of a key, as anti-entropy would. */
+    public static Message.KeyState merged(List<Message.KeyState> copies) {
+        if (copies.size() == 1) {
+            return copies.getFirst();
+        }
+        VersionSet state = copies.stream()
+                .map(Message.KeyState::state)
+                .reduce(VersionSet::mergeAndRemember)
+                .orElseThrow();
+        return new Message.KeyState(copies.getFirst().key(), StateDigest.of(state), state);
     }
 
     /** Takes the merged state of a key, and returns whether the new file must store it. */

@@ -37,6 +37,22 @@ class PlanWarningsTest {
     }
 
     @Test
+    void a_plan_names_the_older_members_that_would_forget_a_loss() {
+        Ring before = Claim.first(16, 2, MEMBERS);
+        Ring after = Claim.change(before, MEMBERS.subList(2, 4));
+        TreeSet<NodeId> removed = new TreeSet<>(List.of(new NodeId("n1")));
+        List<NodeId> older = List.of(new NodeId("n1"), new NodeId("n3"));
+        assertThat(PlanWarnings.ofForgottenLosses(before, after, removed, older))
+                .isEmpty();
+
+        removed.add(new NodeId("n2"));
+        assertThat(PlanWarnings.ofForgottenLosses(before, after, removed, older))
+                .singleElement()
+                .asString()
+                .startsWith("[n3] run an older version");
+    }
+
+    @Test
     void a_plan_that_removes_half_of_the_members_warns_of_a_network_partition() {
         assertFalse(warnings(1).contains("during a network partition"));
         assertTrue(warnings(2).contains("during a network partition"));
