@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides when one data loop {@linkplain dev.gramme.model.bucket.IndexCheckRequest requests a check} of all indexes. Entries
- * lie apart from their values, so a loss in one partition may leave wrong entries in any other.
+ * Decides when one data loop {@linkplain dev.gramme.model.bucket.IndexCheckRequest requests a check} of all indexes.
+ * Entries lie apart from their values, so a loss in one partition may leave wrong entries in any other.
  *
  * <p>A check is due when this node has rebuilt its last partition, when a loss is accepted, and when a ring change ends
  * or is cancelled, because former owners drop their outboxes. A crash in the moment before the catalogue has the

@@ -12,8 +12,8 @@ import java.util.List;
 /**
  * Decides when one data loop carries out the checks that nodes have {@linkplain IndexCheckRequest requested}.
  *
- * <p>A pass records in its mark which request it has served, as a <em>level</em>. So a restart forgets no request, and a
- * pass that began earlier does not count, whatever the clocks say.
+ * <p>A pass records in its mark which request it has served, as a <em>level</em>. So a restart forgets no request, and
+ * a pass that began earlier does not count, whatever the clocks say.
  *
  * <p>A pass only sees this node's entries, and a wrong one may be at another owner alone. So this node first fetches
  * what the other owners have. If one is down, the pass reaches a lower level, and is repeated when all are up.

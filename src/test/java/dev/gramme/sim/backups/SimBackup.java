@@ -27,8 +27,8 @@ public final class SimBackup {
 
     /**
      * @param pauseNanos the mean pause before each request
-     * @param asksAllForHints false to skip the members that had none at the start. A hint that comes later is not needed
-     *     for a complete backup, but for a dated one
+     * @param asksAllForHints false to skip the members that had none at the start. A hint that comes later is not
+     *     needed for a complete backup, but for a dated one
      */
     record Manner(long pauseNanos, boolean asksAllForHints) {
         static final Manner THOROUGH = new Manner(Timeline.MILLI, true);
