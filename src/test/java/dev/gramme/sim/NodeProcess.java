@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.GetCommand;
@@ -101,6 +102,7 @@ public final class NodeProcess {
     private final ControlPlane control;
     private final HeldMessages held = new HeldMessages();
     private final List<DataPlane> planes = new ArrayList<>();
+    private final List<SloppyReadsSeeOwners.Watch> readWatches = new ArrayList<>();
     private final ClientRequests requests;
     private final RecordingIncompletePartitions losses;
     private final String address;
@@ -155,6 +157,7 @@ public final class NodeProcess {
         IncompletePartitions incompletePartitions = tampering.incompletePartitions(node.id(), losses);
         this.effectRunner = new EffectRunner(this, node, requests, incompletePartitions, view);
         for (int loop = 0; loop < cluster.loops(); loop++) {
+readWatches.add(cluster.sloppyReads().watch(node, view));
             planes.add(new DataPlane(
                     cluster.settings(node.id()),
                     loop,
@@ -625,7 +628,11 @@ public final class NodeProcess {
     }
 
     private void carryOut(int loop, Event event, List<? extends Effect> effects) {
-        for (Effect effect : cluster.tampering().effects(node.id(), event, Collections.unmodifiableList(effects))) {
+List<Effect> changed = cluster.tampering().effects(node.id(), event, Collections.unmodifiableList(effects));
+if (loop != CONTROL) {
+readWatches.get(loop).handled(event, changed);
+}
+for (Effect effect : changed) {
             if (!ended) {
                 effectRunner.run(loop, effect);
             }

@@ -47,6 +47,8 @@ public enum RareCase {
     BATCH_ENDED,
     /** A node found an earlier attempt of a request, and wrote nothing new. */
     REPEATED_REQUEST_RECOGNISED,
+    /** A read reached no owner of a key that they all held. */
+    OLD_KEY_READ_WITHOUT_OWNERS,
     /** A background delete was done. */
     BULK_DELETE_DONE,
     /** A background delete was cancelled before it was done. */

@@ -1,5 +1,7 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
+import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.FullName;
@@ -106,6 +108,8 @@ public final class SimCluster {
     private final AcknowledgementsAreDurable acknowledgements = new AcknowledgementsAreDurable(this);
     private final TimeFollowsMajority times = new TimeFollowsMajority(this);
     private final LeasesEndOnTime leases = new LeasesEndOnTime(this);
+    private final SloppyReadsSeeOwners sloppyReads = new SloppyReadsSeeOwners(this);
+    private final OnlyOwnersDenyKeys denials = new OnlyOwnersDenyKeys(timeline);
     private final WritesStayReadable readability = new WritesStayReadable(this);
     private final RingChangesFollowRules ringChangeRules = new RingChangesFollowRules(this);
     private final BackgroundWorkIsAdmitted admittedWork = new BackgroundWorkIsAdmitted(timeline);
@@ -147,7 +151,7 @@ public final class SimCluster {
         this.statefulSet = scenario.hasPods() ? new SimStatefulSet(this) : null;
         this.workload = shape.pick(List.of(scenario.workload()));
         this.loops = shape.chance(0.4) ? 2 : 1;
-        this.hintLimits = shape.chance(0.4) ? TIGHT_HINT_LIMITS : HintLimits.DEFAULT;
+        this.hintLimits = shape.chance(0.4) || scenario.has(Fault.ABSENCES_IN_TURN) ? TIGHT_HINT_LIMITS : HintLimits.DEFAULT;
         Set<Fault> faults = scenario.faults();
         this.olderVersions = new OlderVersions(
                 scenario, pool.remaining().stream().map(SimNode::id).toList(), random.fork("older programs"));
@@ -274,6 +278,14 @@ public final class SimCluster {
     public boolean measuresLatencies() {
         return scenario.name().endsWith(LATENCIES);
     }
+
+SloppyReadsSeeOwners sloppyReads() {
+return sloppyReads;
+}
+
+public OnlyOwnersDenyKeys denials() {
+return denials;
+}
 
     public ClustersStayApart separation() {
         return separation;
@@ -553,6 +565,8 @@ public final class SimCluster {
                 leases,
                 acknowledgements,
                 readability,
+sloppyReads,
+denials,
                 completeBackups,
                 ringChangeRules,
                 admittedWork,

@@ -132,7 +132,7 @@ public final class Swarm {
             case PAUSES_IN_TURN -> nodes >= 3;
             case FOREIGN_VOLUMES ->
                 nodes >= 3 && !scenario.hasPods() && Collections.disjoint(scenario.faults(), EMPTY_DIRECTORIES);
-            case RETURN_AFTER_REMOVAL -> nodes > scenario.replicas();
+            case RETURN_AFTER_REMOVAL, ABSENCES_IN_TURN, CUT_OFF_OWNERS -> nodes > scenario.replicas();
             default -> true;
         };
     }

@@ -81,6 +81,20 @@ class BackgroundDeletesTest {
     }
 
     @Test
+    void a_repeated_request_does_not_begin_anew_without_the_owners_of_the_records() {
+        node.deletes.begin("d", RANGE, 2, answers::add);
+        store.pass(500);
+        write("k0", "later", ACTOR, store.nowMillis);
+
+        store.reachesNoOwner = true;
+        node.deletes.begin("d", RANGE, 2, answers::add);
+        store.pass(500);
+
+        assertInstanceOf(DeleteAnswer.Failed.class, answers.getLast());
+        assertEquals(List.of("later"), values("k0"));
+    }
+
+    @Test
     void only_keys_with_the_prefix_are_deleted_and_every_node_knows_it() {
         node.deletes.begin("d", RANGE, 2, answers::add);
         store.pass(500);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.deletion;
 
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
@@ -37,6 +38,7 @@ final class SharedStore {
     boolean refusesDeletes;
 
     boolean refusesWrites;
+    boolean reachesNoOwner;
     boolean hasMostOwners = true;
     Now.Trust trust = Now.Trust.CONFIRMED;
 
@@ -107,6 +109,9 @@ final class SharedStore {
         }
 
         private GetOutcome.Read read(Key key) {
+if (reachesNoOwner) {
+return new GetOutcome.Read(VersionSet.EMPTY, nowMillis, null, 2, VersionSet.EMPTY, PurgeFence.NONE, false);
+}
             return new GetOutcome.Read(states.getOrDefault(key, VersionSet.EMPTY), nowMillis, null, 2);
         }
 

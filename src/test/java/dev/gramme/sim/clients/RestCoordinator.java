@@ -1,5 +1,6 @@
 package dev.gramme.sim.clients;
 
+import dev.gramme.sim.checks.OwnersCopies;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
@@ -50,6 +51,7 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
     private final NodeProcess process;
     private final Write write;
     private PutOutcome.@Nullable Written written;
+private Runnable beforePut = () -> {};
 
     RestCoordinator(SimCluster cluster, NodeProcess process, Write write) {
         this.cluster = cluster;
@@ -64,11 +66,19 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
 
     @Override
     public Uni<GetOutcome> get(GetCommand command) {
-        return Uni.createFrom().emitter(reply -> process.get(command, reply::complete));
+OwnersCopies copies = new OwnersCopies(cluster, command.key(), process.view().ring());
+return Uni.createFrom().emitter(reply -> process.get(command, outcome -> {
+// Only a conditional put reads first.
+if (outcome instanceof GetOutcome.Read read && !write.delete()) {
+beforePut = () -> cluster.denials().conditionHeld(copies, read);
+}
+reply.complete(outcome);
+}));
     }
 
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
+beforePut.run();
         write.sees(cluster.history().pastOf(command));
         return Uni.createFrom()
                 .emitter(reply -> process.put(command, outcome -> {

@@ -88,6 +88,10 @@ public enum Fault {
     END_STREAM,
     /** A process is down for most of the run. */
     LONG_ABSENCE,
+    /** A process is down for longer than its hints are kept, and another one stops just before it returns. */
+    ABSENCES_IN_TURN,
+    /** The owners of a key are cut off from all other nodes. */
+    CUT_OFF_OWNERS,
     /** A disk is full for a while. */
     DISK_FULL,
     /** An fsync fails, so that the node stops. */

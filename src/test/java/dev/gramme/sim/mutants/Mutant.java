@@ -1,5 +1,7 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
+import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
@@ -170,6 +172,8 @@ enum Mutant {
     EXPIRES_VALUES_EARLY("values expire", ValuesExpireOnTime.class, ExpiryMutants.ExpiresValuesEarly::new),
     FORGETS_REPLACED_WRITES(
             "crashes on a flaky network", DeletedValuesStayDeleted.class, ReplicaMutants.ForgetsReplacedWrites::new),
+COUNTS_ITSELF_AS_OWNER("owners are absent in turn", SloppyReadsSeeOwners.class, ReadMutants.CountsItselfAsOwner::new),
+CONFIRMS_EVERY_READ("owners are cut off", OnlyOwnersDenyKeys.class, ReadMutants.ConfirmsEveryRead::new),
     READS_ONE_REPLICA(
             "network splits and isolated nodes", StrictReadsSeeWrites.class, RequestMutants.ReadsOneReplica::new),
     USES_NO_FALLBACKS("crashes", ReachableQuorumsSucceed.class, RequestMutants.UsesNoFallbacks::new),

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.batch;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -33,6 +34,15 @@ class BatchAnswerTest {
         assertArrayEquals(bytes, answer.path("keyBase64").binaryValue());
         if (text != null) {
             assertEquals(new JsonText(0).escaped(bytes).toBytes().length, JsonText.escapedSize(bytes));
+        }
+    }
+
+    @Test
+    void only_an_unconfirmed_result_has_the_mark() throws IOException {
+        for (boolean isConfirmed : List.of(true, false)) {
+            Reply reply = value(new byte[1]).markUnless(isConfirmed);
+            JsonNode answer = Json.tree(BatchAnswer.encode(null, reply, false).joined());
+            assertEquals(isConfirmed ? "" : "true", answer.path("unconfirmed").toString());
         }
     }
 

@@ -1,6 +1,11 @@
 package dev.gramme.http.rest.listing;
 
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.version.PurgeFence;
+import io.smallrye.mutiny.Uni;
+import dev.gramme.model.version.VersionSet;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.listing.Readings;
@@ -87,6 +92,18 @@ class IndexListingTest {
             after = page.position();
         } while (after != null);
         return keys;
+    }
+
+    @Test
+    void a_page_fails_instead_of_omitting_a_value_whose_owners_are_cut_off() {
+        addSibling("p", 1, 0, List.of("tea"));
+        storeEntries("p");
+        GetOutcome miss = new GetOutcome.Read(VersionSet.EMPTY, 0, null, 2, VersionSet.EMPTY, PurgeFence.NONE, false);
+        Readings cutOff = new Readings(get -> Uni.createFrom().item(miss), node::list);
+        IndexListing.Request asked = new IndexListing.Request(query("tea", 0, 5, false), null, 9, true, RequestOptions.DEFAULT);
+        IndexListing listing = new IndexListing(() -> 0, Reservation.UNCOUNTED, node.partitions(), asked);
+
+        assertThatThrownBy(() -> cutOff.run(listing.read()).await().indefinitely()).hasMessageContaining("no owner");
     }
 
     @ParameterizedTest
