@@ -24,8 +24,13 @@ final class CoreScenarios {
                     .with(Workload.WEAK_QUORUMS)
                     .withFaultSeconds(16),
             of("network splits and isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE),
-of("owners are absent in turn", Fault.ABSENCES_IN_TURN).withNodes(4, 4).withFaultSeconds(20),
-of("owners are cut off", Fault.CUT_OFF_OWNERS).withNodes(5, 6).with(Workload.WITHOUT_CONTEXTS).withFaultSeconds(20),
+            of("owners are absent in turn", Fault.ABSENCES_IN_TURN)
+                    .withNodes(4, 4)
+                    .withFaultSeconds(20),
+            of("owners are cut off", Fault.CUT_OFF_OWNERS)
+                    .withNodes(5, 6)
+                    .with(Workload.WITHOUT_CONTEXTS)
+                    .withFaultSeconds(20),
             of("one-way links", Fault.ONE_WAY, Fault.DUPLICATE),
             of("network splits and crashes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.CRASH, Fault.CLEAN_RESTART),
             of("a wiped disk", Fault.WIPE_ONCE, Fault.ISOLATE_ONE),

@@ -1,6 +1,5 @@
 package dev.gramme.sim;
 
-import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.GetCommand;
@@ -56,6 +55,7 @@ import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.transaction.Transactions;
 import dev.gramme.sim.changes.StreamsOfProcess;
+import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.clients.UnreliableClient;
 import dev.gramme.sim.disk.SimHints;
@@ -157,7 +157,7 @@ public final class NodeProcess {
         IncompletePartitions incompletePartitions = tampering.incompletePartitions(node.id(), losses);
         this.effectRunner = new EffectRunner(this, node, requests, incompletePartitions, view);
         for (int loop = 0; loop < cluster.loops(); loop++) {
-readWatches.add(cluster.sloppyReads().watch(node, view));
+            readWatches.add(cluster.sloppyReads().watch(node, view));
             planes.add(new DataPlane(
                     cluster.settings(node.id()),
                     loop,
@@ -628,11 +628,11 @@ readWatches.add(cluster.sloppyReads().watch(node, view));
     }
 
     private void carryOut(int loop, Event event, List<? extends Effect> effects) {
-List<Effect> changed = cluster.tampering().effects(node.id(), event, Collections.unmodifiableList(effects));
-if (loop != CONTROL) {
-readWatches.get(loop).handled(event, changed);
-}
-for (Effect effect : changed) {
+        List<Effect> changed = cluster.tampering().effects(node.id(), event, Collections.unmodifiableList(effects));
+        if (loop != CONTROL) {
+            readWatches.get(loop).handled(event, changed);
+        }
+        for (Effect effect : changed) {
             if (!ended) {
                 effectRunner.run(loop, effect);
             }

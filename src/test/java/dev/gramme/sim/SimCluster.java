@@ -1,7 +1,5 @@
 package dev.gramme.sim;
 
-import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
-import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.FullName;
@@ -37,10 +35,12 @@ import dev.gramme.sim.checks.LiveChecker;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.LossesHaveWitnesses;
 import dev.gramme.sim.checks.MajoritiesAreServed;
+import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
 import dev.gramme.sim.checks.RingChangesFollowRules;
 import dev.gramme.sim.checks.RollbacksAreNoticed;
 import dev.gramme.sim.checks.SettledRings;
 import dev.gramme.sim.checks.SitesWaitForNoOther;
+import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.sim.checks.TimeFollowsMajority;
 import dev.gramme.sim.checks.VotesAreDurable;
 import dev.gramme.sim.checks.WritesStayReadable;
@@ -151,7 +151,8 @@ public final class SimCluster {
         this.statefulSet = scenario.hasPods() ? new SimStatefulSet(this) : null;
         this.workload = shape.pick(List.of(scenario.workload()));
         this.loops = shape.chance(0.4) ? 2 : 1;
-        this.hintLimits = shape.chance(0.4) || scenario.has(Fault.ABSENCES_IN_TURN) ? TIGHT_HINT_LIMITS : HintLimits.DEFAULT;
+        this.hintLimits =
+                shape.chance(0.4) || scenario.has(Fault.ABSENCES_IN_TURN) ? TIGHT_HINT_LIMITS : HintLimits.DEFAULT;
         Set<Fault> faults = scenario.faults();
         this.olderVersions = new OlderVersions(
                 scenario, pool.remaining().stream().map(SimNode::id).toList(), random.fork("older programs"));
@@ -279,13 +280,13 @@ public final class SimCluster {
         return scenario.name().endsWith(LATENCIES);
     }
 
-SloppyReadsSeeOwners sloppyReads() {
-return sloppyReads;
-}
+    SloppyReadsSeeOwners sloppyReads() {
+        return sloppyReads;
+    }
 
-public OnlyOwnersDenyKeys denials() {
-return denials;
-}
+    public OnlyOwnersDenyKeys denials() {
+        return denials;
+    }
 
     public ClustersStayApart separation() {
         return separation;
@@ -565,8 +566,8 @@ return denials;
                 leases,
                 acknowledgements,
                 readability,
-sloppyReads,
-denials,
+                sloppyReads,
+                denials,
                 completeBackups,
                 ringChangeRules,
                 admittedWork,

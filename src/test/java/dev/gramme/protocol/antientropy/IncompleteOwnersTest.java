@@ -84,6 +84,17 @@ class IncompleteOwnersTest {
     }
 
     @Test
+    void incomplete_owners_confirm_a_read_only_as_a_majority() {
+        withoutExchanges();
+        three.ids.forEach(node -> three.disks.get(node).losses.markIncomplete(partition));
+        three.down(c);
+        assertTrue(three.get(a, KEY).isConfirmed());
+
+        three.down(b);
+        assertFalse(((GetOutcome.Read) three.get(a, KEY, MiniCluster.options(1, 0, false, 100))).isConfirmed());
+    }
+
+    @Test
     void a_wiped_owner_does_not_hide_writes_that_it_had_acknowledged() {
         writtenAtTwo();
         wipe(a);

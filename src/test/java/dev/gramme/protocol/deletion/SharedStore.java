@@ -1,6 +1,5 @@
 package dev.gramme.protocol.deletion;
 
-import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
@@ -15,6 +14,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
@@ -109,9 +109,10 @@ final class SharedStore {
         }
 
         private GetOutcome.Read read(Key key) {
-if (reachesNoOwner) {
-return new GetOutcome.Read(VersionSet.EMPTY, nowMillis, null, 2, VersionSet.EMPTY, PurgeFence.NONE, false);
-}
+            if (reachesNoOwner) {
+                return new GetOutcome.Read(
+                        VersionSet.EMPTY, nowMillis, null, 2, VersionSet.EMPTY, PurgeFence.NONE, false);
+            }
             return new GetOutcome.Read(states.getOrDefault(key, VersionSet.EMPTY), nowMillis, null, 2);
         }
 

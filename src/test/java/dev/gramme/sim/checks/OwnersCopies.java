@@ -1,18 +1,19 @@
 package dev.gramme.sim.checks;
 
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.ring.Key;
-import java.util.List;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import java.util.Set;
-import dev.gramme.sim.SimCluster;
-import java.util.SortedMap;
-import java.util.stream.Stream;
-import java.util.TreeMap;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.sim.SimCluster;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
 /** What the owners of a key had stored when a read began. */
 public final class OwnersCopies {
     private final SimCluster cluster;
@@ -36,7 +37,9 @@ public final class OwnersCopies {
     /** Returns the writes and deletes that have not been purged since. */
     Stream<Version> versions() {
         CausalContext purged = cluster.history().purgedStates().context(key);
-        return states.values().stream().flatMap(state -> state.siblings().stream()).filter(version -> !purged.covers(version.dot()));
+        return states.values().stream()
+                .flatMap(state -> state.siblings().stream())
+                .filter(version -> !purged.covers(version.dot()));
     }
 
     /** Returns the owners that had this version or a successor then, and still have. */
@@ -49,7 +52,8 @@ public final class OwnersCopies {
 
     /** Returns the versions that the read lacks although any owner would have shown them. */
     Stream<Version> deniedBy(GetOutcome.Read read) {
-        return versions().filter(version -> !read.replicaState().context().covers(version.dot()))
+        return versions()
+                .filter(version -> !read.replicaState().context().covers(version.dot()))
                 .filter(version -> holders(version).size() == states.size());
     }
 

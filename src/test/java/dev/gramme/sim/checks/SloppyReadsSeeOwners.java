@@ -1,34 +1,35 @@
 package dev.gramme.sim.checks;
 
-import dev.gramme.sim.history.Bucket;
-import dev.gramme.model.ring.ClusterView;
-import java.util.Collections;
-import dev.gramme.protocol.dataplane.DataEffect;
-import dev.gramme.protocol.dataplane.DataEvent;
-import dev.gramme.protocol.core.Effect;
-import java.util.EnumSet;
-import dev.gramme.protocol.core.Event;
-import dev.gramme.sim.history.Excuse;
-import dev.gramme.sim.Feature;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.ring.Key;
-import java.util.List;
-import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.model.ring.NodeId;
-import java.util.function.Predicate;
-import dev.gramme.sim.RareCase;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.model.request.RequestOptions;
-import java.util.Set;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.sim.Feature;
+import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
-import java.util.SortedMap;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import dev.gramme.model.version.Version;
+import java.util.function.Predicate;
+
 /**
  * Checks that a sloppy read sees a write or a delete if W owners have stored it and still hold it, R + W &gt; N, and one
  * of them can answer in time. An owner can't if the reader does not see it as up, if it refuses, or if the reader has
@@ -78,7 +79,9 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
                 view = next;
                 disable(owner -> !next.isReadable(owner));
             } else if (event instanceof DataEvent.Get(long request, GetCommand get)
-                    && !get.options().strict() && BUCKETS.contains(get.key().bucket()) && view.serves(reader.id())) {
+                    && !get.options().strict()
+                    && BUCKETS.contains(get.key().bucket())
+                    && view.serves(reader.id())) {
                 reads.computeIfAbsent(request, first -> begin(get));
             }
             if (!reads.isEmpty()) {
@@ -94,7 +97,8 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
             Set<NodeId> able = new TreeSet<>(copies.owners());
             able.removeIf(owner -> !view.isReadable(owner));
             int r = options.r() == 0 ? Math.min(2, cluster.bucketQuorum()) : options.r();
-            long lateNanos = reader.now().nanos() + Math.min(PATIENCE_MILLIS, options.timeoutMillis() / 2) * Timeline.MILLI;
+            long lateNanos =
+                    reader.now().nanos() + Math.min(PATIENCE_MILLIS, options.timeoutMillis() / 2) * Timeline.MILLI;
             return new Pending(copies, r, lateNanos, able, new TreeSet<>(Set.of(reader.id())));
         }
 
@@ -120,16 +124,20 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
 
         private void noteRequests(Effect effect) {
             if (effect instanceof DataEffect.Send send) {
-                reads.values().stream().filter(read -> asksFor(send.message(), read.copies.key())).forEach(read -> read.asked.add(send.to()));
+                reads.values().stream()
+                        .filter(read -> asksFor(send.message(), read.copies.key()))
+                        .forEach(read -> read.asked.add(send.to()));
             }
         }
 
         private void judgeAnswer(Effect effect) {
             if (effect instanceof DataEffect.Answer(long request, GetOutcome outcome)
-                    && reads.remove(request) instanceof Pending pending && outcome instanceof GetOutcome.Read read) {
+                    && reads.remove(request) instanceof Pending pending
+                    && outcome instanceof GetOutcome.Read read) {
                 if (reader.now().nanos() >= pending.lateNanos) {
                     // With tiny queues, there may have been no room to ask.
-                    pending.able.removeIf(owner -> pending.asked.contains(owner) || cluster.scenario().has(Feature.TINY_QUEUES));
+                    pending.able.removeIf(owner ->
+                            pending.asked.contains(owner) || cluster.scenario().has(Feature.TINY_QUEUES));
                 }
                 judge(reader.id(), pending, read);
             }
@@ -140,7 +148,8 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
         return message instanceof Message.Replies bundle
                 ? bundle.all().stream().anyMatch(SloppyReadsSeeOwners::isRefusal)
                 : message instanceof Message.ReplicaGetReply reply
-                        && !EnumSet.of(ReplicaStatus.OK, ReplicaStatus.INCOMPLETE, ReplicaStatus.DAMAGED).contains(reply.status());
+                        && !EnumSet.of(ReplicaStatus.OK, ReplicaStatus.INCOMPLETE, ReplicaStatus.DAMAGED)
+                                .contains(reply.status());
     }
 
     private static boolean asksFor(Message message, Key key) {
@@ -155,12 +164,20 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
         if (read.isUnconfirmedMiss() && copies.deniedBy(read).findAny().isPresent()) {
             cluster.reached(RareCase.OLD_KEY_READ_WITHOUT_OWNERS);
         }
-        List<Version> onQuorum = copies.versions().filter(version -> pending.r + copies.holders(version).size() > copies.owners().size()).toList();
-        List<Version> due = onQuorum.stream().filter(version -> !Collections.disjoint(copies.holders(version), pending.able)).toList();
+        List<Version> onQuorum = copies.versions()
+                .filter(version -> pending.r + copies.holders(version).size()
+                        > copies.owners().size())
+                .toList();
+        List<Version> due = onQuorum.stream()
+                .filter(version -> !Collections.disjoint(copies.holders(version), pending.able))
+                .toList();
         if (!onQuorum.isEmpty() && judges(due.isEmpty() ? Excuse.SLOPPY_QUORUM : null)) {
-            due.stream().filter(version -> !read.replicaState().context().covers(version.dot())).findFirst()
-                    .ifPresent(version -> addFinding("a read of " + copies.key() + " through " + reader + " at R=" + pending.r + " lacks " + version.dot()
-                            + ", which " + copies.holders(version) + " hold, although " + pending.able + " could answer"));
+            due.stream()
+                    .filter(version -> !read.replicaState().context().covers(version.dot()))
+                    .findFirst()
+                    .ifPresent(version -> addFinding("a read of " + copies.key() + " through " + reader + " at R="
+                            + pending.r + " lacks " + version.dot() + ", which " + copies.holders(version)
+                            + " hold, although " + pending.able + " could answer"));
         }
     }
 }

@@ -1,13 +1,13 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.request.GetCommand;
-import dev.gramme.sim.NodeProcess;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.history.Write;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Write;
 
 /** Reads what a returning owner has missed through nodes that are no owners, before a repair can hide the gap. */
 public final class ReadsAfterReturn {
@@ -29,7 +29,9 @@ public final class ReadsAfterReturn {
             cluster.timeline().after(5 * Timeline.MILLI, () -> readWhenUp(reader, returning, untilNanos));
             return;
         }
-        cluster.history().writes().reversed().stream().map(Write::key).distinct()
+        cluster.history().writes().reversed().stream()
+                .map(Write::key)
+                .distinct()
                 .filter(key -> key.bucket().equals(Bucket.SIBLINGS) || Bucket.isLastWriteWins(key))
                 .filter(key -> !reader.view().ring().owns(reader.node(), cluster.partitionOf(key)))
                 .limit(MAX_KEYS)

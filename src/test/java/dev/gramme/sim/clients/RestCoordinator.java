@@ -1,6 +1,5 @@
 package dev.gramme.sim.clients;
 
-import dev.gramme.sim.checks.OwnersCopies;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
@@ -30,6 +29,7 @@ import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.checks.OwnersCopies;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Write;
 import io.smallrye.mutiny.Uni;
@@ -51,7 +51,7 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
     private final NodeProcess process;
     private final Write write;
     private PutOutcome.@Nullable Written written;
-private Runnable beforePut = () -> {};
+    private Runnable beforePut = () -> {};
 
     RestCoordinator(SimCluster cluster, NodeProcess process, Write write) {
         this.cluster = cluster;
@@ -66,19 +66,21 @@ private Runnable beforePut = () -> {};
 
     @Override
     public Uni<GetOutcome> get(GetCommand command) {
-OwnersCopies copies = new OwnersCopies(cluster, command.key(), process.view().ring());
-return Uni.createFrom().emitter(reply -> process.get(command, outcome -> {
-// Only a conditional put reads first.
-if (outcome instanceof GetOutcome.Read read && !write.delete()) {
-beforePut = () -> cluster.denials().conditionHeld(copies, read);
-}
-reply.complete(outcome);
-}));
+        OwnersCopies copies =
+                new OwnersCopies(cluster, command.key(), process.view().ring());
+        return Uni.createFrom()
+                .emitter(reply -> process.get(command, outcome -> {
+                    // Only a conditional put reads first.
+                    if (outcome instanceof GetOutcome.Read read && !write.delete()) {
+                        beforePut = () -> cluster.denials().conditionHeld(copies, read);
+                    }
+                    reply.complete(outcome);
+                }));
     }
 
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
-beforePut.run();
+        beforePut.run();
         write.sees(cluster.history().pastOf(command));
         return Uni.createFrom()
                 .emitter(reply -> process.put(command, outcome -> {

@@ -1,16 +1,16 @@
 package dev.gramme.sim.faults;
 
-import dev.gramme.sim.clients.ReadsAfterReturn;
-import dev.gramme.sim.history.Bucket;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.sim.Feature;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.backups.SimRestore;
+import dev.gramme.sim.clients.ReadsAfterReturn;
 import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.network.NetworkConditions;
 import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
@@ -94,10 +94,10 @@ public final class FaultInjector {
                 flap(new NetworkPartition(pickNodes(dice, 1), false), dice);
             } else if (fault == Fault.PAUSES_IN_TURN) {
                 pauseInTurn(dice);
-} else if (fault == Fault.ABSENCES_IN_TURN) {
-stopInTurn(dice.pick(cluster.nodes()), dice);
-} else if (fault == Fault.CUT_OFF_OWNERS) {
-cutOffOwners(dice);
+            } else if (fault == Fault.ABSENCES_IN_TURN) {
+                stopInTurn(dice.pick(cluster.nodes()), dice);
+            } else if (fault == Fault.CUT_OFF_OWNERS) {
+                cutOffOwners(dice);
             } else if (fault == Fault.WIPE_FOUNDER) {
                 wipeWhileOthersJoin(cluster.nodes().getFirst(), dice);
             } else if (fault == Fault.SECOND_FOUNDING) {
@@ -194,9 +194,9 @@ cutOffOwners(dice);
 
     private void stopInTurn(SimNode node, Randomness dice) {
         applyFor(7 * Timeline.SECOND, node::stopCleanly, () -> {
-node.start();
-ReadsAfterReturn.begin(cluster, node);
-});
+            node.start();
+            ReadsAfterReturn.begin(cluster, node);
+        });
         timeline.after(dice.between(4_500, 5_500) * Timeline.MILLI, () -> {
             List<SimNode> up = cluster.nodes().stream().filter(SimNode::isUp).toList();
             if (!healed && !up.isEmpty()) {
@@ -210,7 +210,10 @@ ReadsAfterReturn.begin(cluster, node);
             if (!healed) {
                 int partition = cluster.partitionOf(cluster.key(Bucket.LAST_WRITE_WINS, "cold", dice.below(8)));
                 long nanos = dice.between(5_000, 9_000) * Timeline.MILLI;
-                split(new NetworkPartition(new TreeSet<>(cluster.rings().settled().owners(partition)), false), nanos);
+                split(
+                        new NetworkPartition(
+                                new TreeSet<>(cluster.rings().settled().owners(partition)), false),
+                        nanos);
                 timeline.after(nanos, () -> cutOffOwners(dice));
             }
         });
@@ -259,9 +262,9 @@ ReadsAfterReturn.begin(cluster, node);
                     WRONG_CLOCK,
                     CLOCKS_STEP,
                     FLAPPING,
-PAUSES_IN_TURN,
-ABSENCES_IN_TURN,
-CUT_OFF_OWNERS,
+                    PAUSES_IN_TURN,
+                    ABSENCES_IN_TURN,
+                    CUT_OFF_OWNERS,
                     WIPE_FOUNDER,
                     SECOND_FOUNDING,
                     LONG_PAUSE,

@@ -1,7 +1,5 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
-import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
@@ -23,10 +21,12 @@ import dev.gramme.sim.checks.IndexesEqualTheirValues;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.LossesHaveWitnesses;
 import dev.gramme.sim.checks.NoLockIsLeft;
+import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
 import dev.gramme.sim.checks.RepeatsChangeNothing;
 import dev.gramme.sim.checks.RingChangesFollowRules;
 import dev.gramme.sim.checks.RollbacksAreNoticed;
 import dev.gramme.sim.checks.SitesWaitForNoOther;
+import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.sim.checks.TimeFollowsMajority;
 import dev.gramme.sim.checks.TransactionsAreSerializable;
 import dev.gramme.sim.checks.VotesAreDurable;
@@ -172,8 +172,9 @@ enum Mutant {
     EXPIRES_VALUES_EARLY("values expire", ValuesExpireOnTime.class, ExpiryMutants.ExpiresValuesEarly::new),
     FORGETS_REPLACED_WRITES(
             "crashes on a flaky network", DeletedValuesStayDeleted.class, ReplicaMutants.ForgetsReplacedWrites::new),
-COUNTS_ITSELF_AS_OWNER("owners are absent in turn", SloppyReadsSeeOwners.class, ReadMutants.CountsItselfAsOwner::new),
-CONFIRMS_EVERY_READ("owners are cut off", OnlyOwnersDenyKeys.class, ReadMutants.ConfirmsEveryRead::new),
+    COUNTS_ITSELF_AS_OWNER(
+            "owners are absent in turn", SloppyReadsSeeOwners.class, ReadMutants.CountsItselfAsOwner::new),
+    CONFIRMS_EVERY_READ("owners are cut off", OnlyOwnersDenyKeys.class, ReadMutants.ConfirmsEveryRead::new),
     READS_ONE_REPLICA(
             "network splits and isolated nodes", StrictReadsSeeWrites.class, RequestMutants.ReadsOneReplica::new),
     USES_NO_FALLBACKS("crashes", ReachableQuorumsSucceed.class, RequestMutants.UsesNoFallbacks::new),

@@ -1,15 +1,12 @@
 package dev.gramme.http.rest.listing;
 
-import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.version.PurgeFence;
-import io.smallrye.mutiny.Uni;
-import dev.gramme.model.version.VersionSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.listing.Readings;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
@@ -17,9 +14,12 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.index.IndexQuery;
 import dev.gramme.protocol.paging.IndexListing;
+import io.smallrye.mutiny.Uni;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -100,10 +100,12 @@ class IndexListingTest {
         storeEntries("p");
         GetOutcome miss = new GetOutcome.Read(VersionSet.EMPTY, 0, null, 2, VersionSet.EMPTY, PurgeFence.NONE, false);
         Readings cutOff = new Readings(get -> Uni.createFrom().item(miss), node::list);
-        IndexListing.Request asked = new IndexListing.Request(query("tea", 0, 5, false), null, 9, true, RequestOptions.DEFAULT);
+        IndexListing.Request asked =
+                new IndexListing.Request(query("tea", 0, 5, false), null, 9, true, RequestOptions.DEFAULT);
         IndexListing listing = new IndexListing(() -> 0, Reservation.UNCOUNTED, node.partitions(), asked);
 
-        assertThatThrownBy(() -> cutOff.run(listing.read()).await().indefinitely()).hasMessageContaining("no owner");
+        assertThatThrownBy(() -> cutOff.run(listing.read()).await().indefinitely())
+                .hasMessageContaining("no owner");
     }
 
     @ParameterizedTest
