@@ -2,7 +2,7 @@ package dev.gramme.model.request;
 
 import dev.gramme.model.version.ConflictPolicy;
 
-/** What may follow a read that {@linkplain GetOutcome.Read#isUnconfirmedMiss found no value and reached no owner}. */
+/** The rules for requests whose read is an {@linkplain GetOutcome.Read#isUnconfirmedMiss unconfirmed miss}. */
 public final class UnconfirmedMiss {
     private UnconfirmedMiss() {}
 

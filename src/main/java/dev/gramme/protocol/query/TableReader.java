@@ -46,7 +46,7 @@ public record TableReader(StoredTable stored, Supplier<ClusterView> view, LongSu
                 : readAnywhere(key, memory).map(TableReader::jsonOf);
     }
 
-    /** Reads the item of an index entry. It fails if no owner confirms the item, which might wrongly seem not to match. */
+    /** Reads the item of an index entry. An unconfirmed read fails, because it might wrongly seem not to match. */
     Reading<Bytes> readIndexed(Key key, Reservation memory) {
         return stored.table().isAlwaysWritable()
                 ? readAnywhere(key, memory)

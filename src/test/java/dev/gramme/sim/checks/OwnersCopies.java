@@ -14,7 +14,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What the owners of a key had stored when a read began. */
+/** The owners' stored states of a key at the start of a read. */
 public final class OwnersCopies {
     private final SimCluster cluster;
     private final Key key;

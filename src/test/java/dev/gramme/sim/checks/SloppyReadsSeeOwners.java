@@ -31,7 +31,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Checks that a sloppy read sees a write or a delete if W owners have stored it and still hold it, R + W &gt; N, and one
+ * Checks that a sloppy read sees a write or delete if W owners have stored it and still hold it, R + W &gt; N, and one
  * of them can answer in time. An owner can't if the reader does not see it as up, if it refuses, or if the reader has
  * asked it and waited.
  */
