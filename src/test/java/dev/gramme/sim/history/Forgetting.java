@@ -139,6 +139,23 @@ public final class Forgetting {
                 : null;
     }
 
+    /** Returns whether a node dropped a write from a document's log before it received a change that it replaces. */
+    public boolean isForgottenBefore(Key key, String write, String replaced, long untilNanos) {
+        KeyMemory memory = memories.getOrDefault(key, new KeyMemory());
+        List<Copy> writes = copiesOf(key, write);
+        List<Copy> changes = copiesOf(key, replaced);
+        return memory.births().stream()
+                .filter(birth -> birth.atNanos() <= untilNanos)
+                .anyMatch(birth -> {
+                    CausalContext forgotten = memory.logOf(birth).forgotten();
+                    return writes.stream().map(Copy::dot).anyMatch(forgotten::covers)
+                            && changes.stream()
+                                    .anyMatch(copy -> forgotten.covers(copy.dot)
+                                            && !birth.received()
+                                                    .covers(copy.birth.version().dot()));
+                });
+    }
+
     /** Returns how many nodes have applied a change of a document. */
     public int timesApplied(Key key, String name) {
         return copiesOf(key, name).size();

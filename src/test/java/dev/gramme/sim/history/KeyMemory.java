@@ -3,6 +3,7 @@ package dev.gramme.sim.history;
 import dev.gramme.model.document.DocumentLog;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.ResentWrites;
@@ -30,10 +31,17 @@ final class KeyMemory {
     /**
      * A version, as its coordinator stored it.
      *
+     * @param received the context of the key at that node
      * @param forgottenTime up to which some replica had pushed out replaced writes by then
      * @param hadOlderMembers whether some node took a member for too old to keep resent writes
      */
-    record Birth(Version version, ResentWrites resent, long atNanos, long forgottenTime, boolean hadOlderMembers) {
+    record Birth(
+            Version version,
+            CausalContext received,
+            ResentWrites resent,
+            long atNanos,
+            long forgottenTime,
+            boolean hadOlderMembers) {
         boolean isResent(Dot copy) {
             return resent.entries().stream()
                     .anyMatch(entry -> entry.write().dot().equals(copy));
@@ -66,7 +74,8 @@ final class KeyMemory {
         }
         for (Version sibling : state.siblings()) {
             if (!births.containsKey(sibling.dot())) {
-                add(new Birth(sibling, resent, nowNanos, forgottenTime, hasOlderMembers.getAsBoolean()));
+                add(new Birth(
+                        sibling, state.context(), resent, nowNanos, forgottenTime, hasOlderMembers.getAsBoolean()));
             }
             for (Birth twin : versionsOf(sibling.content().idempotencyKey())) {
                 Dot dot = twin.version.dot();

@@ -265,10 +265,18 @@ public final class ForwardedCommand extends Operation {
             case PutOutcome.Failed failed
             when request.isStrong() && failed.failure().isSameEverywhere() -> decide(failed, attempt, event);
             case PutOutcome.Failed failed -> {
-                refused(failed);
+                refused(attributed(failed, attempt.node));
                 failedAt(attempt, event);
             }
         }
+    }
+
+    /** The client would take "this node" in a relayed refusal for the node that it has asked. */
+    private static PutOutcome.Failed attributed(PutOutcome.Failed failed, NodeId candidate) {
+        // A final refusal is about the request, and may quote the client's data.
+        return failed.failure().isFinal()
+                ? failed
+                : new PutOutcome.Failed(failed.failure(), failed.detail().replace("this node", candidate.toString()));
     }
 
     private void mayHaveActed(String why) {

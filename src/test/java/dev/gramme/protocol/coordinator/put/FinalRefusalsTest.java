@@ -3,7 +3,9 @@ package dev.gramme.protocol.coordinator.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -24,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FinalRefusalsTest {
     private static final Key KEY = Key.of("b", "k");
 
-    private final MiniCluster cluster = new MiniCluster(5, 3);
+    private MiniCluster cluster = new MiniCluster(5, 3);
 
     @ParameterizedTest
     @ValueSource(
@@ -50,11 +52,29 @@ class FinalRefusalsTest {
         assertThat(cluster.count(MetricEvent.PUT_FORWARD_RETRIED)).isEqualTo(1);
     }
 
+    @Test
+    void a_relayed_refusal_names_the_node_that_refused() {
+        cluster = new MiniCluster(2, 1);
+        NodeId asked = cluster.nonOwner(KEY);
+        PutCommand strict = cluster.command(KEY, CausalContext.EMPTY, "v").withOptions(RequestOptions.STRICT);
+
+        PutOutcome outcome = outcomeIfFirstCoordinatorAnswers(
+                strict, new PutOutcome.Failed(Failure.OVERLOADED, "this node was paused"));
+
+        assertThat(((PutOutcome.Failed) outcome).detail())
+                .matches("n\\d was paused")
+                .doesNotContain(asked.toString());
+    }
+
     private PutOutcome outcomeIfFirstCoordinatorAnswers(PutOutcome answer) {
+        return outcomeIfFirstCoordinatorAnswers(cluster.command(KEY, CausalContext.EMPTY, "v"), answer);
+    }
+
+    private PutOutcome outcomeIfFirstCoordinatorAnswers(PutCommand put, PutOutcome answer) {
         NodeId asked = cluster.nonOwner(KEY);
         List<MiniCluster.Flight> forwarded = new ArrayList<>();
         cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut && forwarded.add(flight);
-        long request = cluster.send(asked, cluster.command(KEY, CausalContext.EMPTY, "v"));
+        long request = cluster.send(asked, put);
         cluster.lost = flight -> false;
 
         MiniCluster.Flight first = forwarded.getFirst();

@@ -4,6 +4,7 @@ import dev.gramme.sim.history.DocumentChange;
 import dev.gramme.sim.history.Documents;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.Forgetting;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
 import java.util.ArrayList;
@@ -20,7 +21,8 @@ import java.util.stream.LongStream;
  * <p>Reads are skipped if a client has written back a count whose increments its node could not reach ({@link
  * Documents#recordPartlyKnown}).
  *
- * <p>The count may be off by the amounts of {@link RepeatedChanges}, and by nothing else.
+ * <p>The count may be off by the amounts of {@link RepeatedChanges}. It may also keep an increment whose removal was
+ * forgotten before the increment arrived, and nothing else.
  */
 public final class CountersAreExact implements Checker {
     @Override
@@ -59,7 +61,20 @@ public final class CountersAreExact implements Checker {
                     LongStream.range(-1, copies).forEach(times -> errors.add(before + times * change.amount()));
                 }
             }
+            if (change.amount() > 0 && isRemovalForgotten(change, read, history)) {
+                history.tally().excused(getClass(), Excuse.MEMORY_EXCEEDED);
+                List.copyOf(errors).forEach(before -> errors.add(before + change.amount()));
+            }
         }
         return errors;
+    }
+
+    private static boolean isRemovalForgotten(DocumentChange increment, Read read, History history) {
+        Forgetting forgetting = history.ledger().forgetting();
+        String name = increment.write().name();
+        return history.documents().changesOf(read.key()).stream()
+                .filter(removal -> history.documents().isPartlyKnown(removal) && removal.hasSeen(increment))
+                .map(removal -> removal.write().name())
+                .anyMatch(removal -> forgetting.isForgottenBefore(read.key(), removal, name, read.answeredNanos()));
     }
 }
