@@ -170,6 +170,7 @@ final class EffectRunner {
         process.note(next.liveness());
         process.postToDataPlanes(new DataEvent.ViewChanged(next));
         process.releaseHeldMessages();
+        cluster.reachableQuorums().observe();
     }
 
     /** Stops a node that is no longer a member, as the control plane asks. It must never stop a member. */

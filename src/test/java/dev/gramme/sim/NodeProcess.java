@@ -223,7 +223,7 @@ public final class NodeProcess {
         ended = true;
     }
 
-    long startedNanos() {
+    public long startedNanos() {
         return startedNanos;
     }
 
@@ -309,6 +309,8 @@ public final class NodeProcess {
         }
         int loop = loopOf(command.key());
         long asked = cluster.timeline().nowNanos();
+        Consumer<PutOutcome> judged =
+                cluster.reachableQuorums().watch(this, cluster.quorums().sent(command), answer);
         long request = requests.put(loop, outcome -> {
             cluster.leases().answered(command, outcome);
             cluster.completeBackups().answered(this, command, outcome, asked);
@@ -317,7 +319,7 @@ public final class NodeProcess {
                 cluster.readability().answered(node.id(), command, outcome, asked);
                 cluster.localWrites().answered(this, command, outcome, asked);
             }
-            answer.accept(outcome);
+            judged.accept(outcome);
         });
         return new DataEvent.Put(request, cluster.quorums().sent(command));
     }
@@ -327,7 +329,9 @@ public final class NodeProcess {
         post(loop, new DataEvent.Renew(requests.put(loop, answer), renewal));
     }
 
-    public void get(GetCommand command, Consumer<GetOutcome> answer) {
+    public void get(GetCommand command, Consumer<GetOutcome> client) {
+        Consumer<GetOutcome> answer =
+                cluster.reachableQuorums().watch(this, cluster.quorums().sent(command), client);
         int loop = loopOf(command.key());
         post(
                 loop,

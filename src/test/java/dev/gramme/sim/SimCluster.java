@@ -22,7 +22,6 @@ import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import dev.gramme.sim.backups.BackupSchedule;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
-import dev.gramme.sim.checks.AvailabilityRule;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
 import dev.gramme.sim.checks.CachedStatesAreCurrent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
@@ -36,6 +35,7 @@ import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.LossesHaveWitnesses;
 import dev.gramme.sim.checks.MajoritiesAreServed;
 import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
+import dev.gramme.sim.checks.ReachableQuorumsSucceed;
 import dev.gramme.sim.checks.RingChangesFollowRules;
 import dev.gramme.sim.checks.RollbacksAreNoticed;
 import dev.gramme.sim.checks.SettledRings;
@@ -119,6 +119,7 @@ public final class SimCluster {
     private final LossesHaveWitnesses witnesses = new LossesHaveWitnesses(this);
     private final VotesAreDurable votes = new VotesAreDurable(this);
     private final RollbacksAreNoticed rollbacks = new RollbacksAreNoticed(this);
+    private final ReachableQuorumsSucceed reachableQuorums = new ReachableQuorumsSucceed(this);
     private final MajoritiesAreServed strongMajorities = new MajoritiesAreServed(this);
     private final ItemUpdatesCountOnce itemUpdates = new ItemUpdatesCountOnce();
     private final @Nullable BulkDeleter bulkDeleter;
@@ -578,6 +579,7 @@ public final class SimCluster {
                 idempotencyKeys,
                 votes,
                 rollbacks,
+                reachableQuorums,
                 strongMajorities,
                 localWrites,
                 siteLatency);
@@ -592,8 +594,8 @@ public final class SimCluster {
         return new ClientQuorums(this);
     }
 
-    public AvailabilityRule availability() {
-        return new AvailabilityRule(this);
+    public ReachableQuorumsSucceed reachableQuorums() {
+        return reachableQuorums;
     }
 
     public void count(MetricEvent metricEvent, long amount) {
@@ -688,6 +690,7 @@ public final class SimCluster {
     /** Records that the link between sites has just been cut or mended. */
     public void linkDisturbed() {
         lastDisturbedNanos = timeline.nowNanos();
+        timeline.after(0, reachableQuorums::observe);
     }
 
     /** Returns when the last fault began or ended, other than a cut between sites. */

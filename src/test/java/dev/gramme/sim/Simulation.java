@@ -13,6 +13,7 @@ import dev.gramme.sim.changes.OnlyStrayWritesAreSaved;
 import dev.gramme.sim.changes.StreamedBucket;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.ClusterConverges;
+import dev.gramme.sim.checks.ReachableQuorumsSucceed;
 import dev.gramme.sim.checks.history.Checker;
 import dev.gramme.sim.checks.history.DotsAreUnique;
 import dev.gramme.sim.clients.FinalReads;
@@ -127,6 +128,7 @@ public final class Simulation {
         awaitCompletePartitions();
         Traffic traffic = new Traffic(cluster, streamed, this::report);
         cluster.backups().begin();
+        cluster.reachableQuorums().begin();
         traffic.begin();
         ReplicaChanges replicaChanges = new ReplicaChanges(cluster, faultInjector.ringChanges());
         replicaChanges.begin();
@@ -145,6 +147,7 @@ public final class Simulation {
         cluster.statefulSet().ifPresent(set -> report(PodsFollowTheirSize.class, set.settleAndCheck()));
         advance(SETTLE_NANOS);
         traffic.finish();
+        cluster.reachableQuorums().workloadEnded();
         cluster.backups().finish();
         advance(DRAIN_NANOS);
         faultInjector.ringChanges().awaitRemovals();
@@ -268,11 +271,7 @@ public final class Simulation {
         countRareClientCases();
         long acknowledgedWrites =
                 cluster.history().writes().stream().filter(Write::acknowledged).count();
-        long guaranteedRequests = cluster.history().writes().stream()
-                        .flatMap(w -> w.attempts().stream())
-                        .filter(Write.Attempt::mustSucceed)
-                        .count()
-                + cluster.history().reads().stream().filter(Read::mustSucceed).count();
+        long guaranteedRequests = cluster.history().tally().judgedBy(ReachableQuorumsSucceed.class);
         return new Verdict(
                 seed,
                 cluster.scenario().name(),

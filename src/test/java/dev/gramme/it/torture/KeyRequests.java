@@ -149,7 +149,6 @@ final class KeyRequests {
                         strict,
                         answer.beganNanos(),
                         answer.endedNanos(),
-                        false,
                         0,
                         answer.status() == 0 ? null : outcome(key, answer)))
                 .toList();

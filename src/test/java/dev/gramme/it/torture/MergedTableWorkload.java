@@ -78,7 +78,7 @@ final class MergedTableWorkload implements Workload {
         PutOutcome outcome = answer.status() == 200
                 ? new PutOutcome.Written(Operation.UNKNOWN_DOT, 0, unknown, answer.asked(), 1, 0, 0, 0)
                 : null;
-        return new Write.Attempt(answer.asked(), 1, false, answer.beganNanos(), answer.endedNanos(), false, 0, outcome);
+        return new Write.Attempt(answer.asked(), 1, false, answer.beganNanos(), answer.endedNanos(), 0, outcome);
     }
 
     private void record(Key key, Answer read, boolean isFinal) {

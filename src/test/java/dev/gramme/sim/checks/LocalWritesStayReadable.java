@@ -58,8 +58,8 @@ public final class LocalWritesStayReadable extends LiveChecker {
     private void checkSecondCopy(LocalWrite write) {
         List<NodeId> site =
                 cluster.sites().near(write.asked, cluster.rings().settled().memberIds());
-        boolean isSiteHealthy = cluster.nodesUndisturbedSinceNanos() == 0
-                && cluster.availability().isNetworkReliable();
+        boolean isSiteHealthy =
+                cluster.nodesUndisturbedSinceNanos() == 0 && new CalmCluster(cluster).isNetworkReliable();
         long disks = cluster.nodes().stream()
                 .filter(node -> node.stored()
                         .mergedState(write.key)

@@ -17,14 +17,27 @@ public final class MajoritiesAreServed extends LiveChecker {
         this.cluster = cluster;
     }
 
+    /** A request has got an answer that decides it. */
+    public void decided(NodeId asked, Key key, long askedNanos) {
+        judges(excuse(asked, key, "", askedNanos));
+    }
+
     /** A request has got no answer that decides it. */
     public void unanswered(NodeId asked, Key key, String request, long askedNanos) {
-        if (judges(excuse(asked, request, askedNanos)) && cluster.availability().mustDecide(asked, key, askedNanos)) {
+        if (judges(excuse(asked, key, request, askedNanos))) {
             addFinding(key + " at " + asked + ": " + request);
         }
     }
 
-    private @Nullable Excuse excuse(NodeId asked, String request, long askedNanos) {
+    /** A request has ended that need not be decided, for a reason that only its client knows. */
+    public void excused(Excuse excuse) {
+        judges(excuse);
+    }
+
+    private @Nullable Excuse excuse(NodeId asked, Key key, String request, long askedNanos) {
+        if (new CalmCluster(cluster).excuseForUndecided(asked, key, askedNanos) instanceof Excuse ofNodes) {
+            return ofNodes;
+        }
         NodeTimes times = cluster.history().times();
         if (request.contains(Now.NOT_CONFIRMED)
                 && times.during(asked, askedNanos, nowNanos()).anyMatch(each -> each.trust() == Now.Trust.JUMPED)) {

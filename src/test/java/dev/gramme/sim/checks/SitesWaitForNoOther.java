@@ -9,6 +9,7 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
+import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.History;
@@ -62,8 +63,8 @@ public final class SitesWaitForNoOther extends LiveChecker {
         Ring ring = asked.topology().settled();
         int partition = cluster.partitionOf(key);
         List<NodeId> owners = cluster.sites().near(asked.node(), ring.owners(partition));
-        return cluster.nodesUndisturbedSinceNanos() + AvailabilityRule.DETECTION_NANOS <= invoked
-                && cluster.availability().isUnhindered()
+        return cluster.nodesUndisturbedSinceNanos() + Recoveries.DETECTION_NANOS <= invoked
+                && new CalmCluster(cluster).isUnhindered()
                 && ring.members().containsKey(asked.node())
                 && owners.size() > 1
                 && cluster.sites().near(asked.node(), ring.memberIds()).stream()

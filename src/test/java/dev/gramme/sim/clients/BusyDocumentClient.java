@@ -112,14 +112,13 @@ public final class BusyDocumentClient {
         return new PutCommand(key, write.seen().context(), write.seen().time(), named, options);
     }
 
-    /** No request has to succeed, because the silent owner may be needed for its quorum. */
     private void send(NodeProcess entry, Write write, PutCommand command, Runnable then) {
         long invoked = timeline.nowNanos();
         long ahead = cluster.node(entry.node()).clock().aheadMillis();
         int w = cluster.quorums().ofWrite(options);
         new ReplyOrTimeout<PutOutcome>(timeline, (options.timeoutMillis() + 300) * Timeline.MILLI, outcome -> {
-                    write.addAttempt(new Write.Attempt(
-                            entry.node(), w, false, invoked, timeline.nowNanos(), false, ahead, outcome));
+                    write.addAttempt(
+                            new Write.Attempt(entry.node(), w, false, invoked, timeline.nowNanos(), ahead, outcome));
                     then.run();
                 })
                 .run(reply -> entry.put(command, reply));

@@ -15,7 +15,6 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.sim.Feature;
 import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.history.Bucket;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -86,22 +85,6 @@ public record ClientQuorums(SimCluster cluster) {
     public int ofWrite(RequestOptions options) {
         int w = cluster.sites().quorumOf(options, options.w());
         return areNumbers() ? w : Math.min(w, options.strict() || mayLoseDisk() ? 2 : 1);
-    }
-
-    /**
-     * Returns the most that a request waits for. A strict request defaults to a majority only in the one bucket that
-     * chooses no quorums.
-     *
-     * @param asked its R or W
-     * @param recorded the same for the history
-     */
-    public int atMost(Key key, RequestOptions options, int asked, int recorded) {
-        if (!areNumbers()) {
-            return asked == 1 ? 1 : Math.max(2, recorded);
-        }
-        boolean isMajority =
-                asked == 0 && options.quorum() == Quorum.STRICT && key.bucket().equals(Bucket.SIBLINGS);
-        return isMajority ? cluster.scenario().replicas() / 2 + 1 : recorded;
     }
 
     /** Returns how many nodes an R or W of the history stands for in this ring. */

@@ -103,7 +103,6 @@ public final class DeletingClient implements LocalClient {
                             false,
                             invoked,
                             cluster.timeline().nowNanos(),
-                            false,
                             node.clock().aheadMillis(),
                             outcome));
                 })

@@ -128,7 +128,6 @@ public final class FinalReads {
                                         cluster.timeline().nowNanos(),
                                         aheadAtStart,
                                         asked.clock().aheadMillis(),
-                                        false,
                                         outcome)))
                 .run(reply -> process.get(new GetCommand(key, options), reply));
     }

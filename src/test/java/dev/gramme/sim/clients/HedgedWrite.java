@@ -113,16 +113,8 @@ final class HedgedWrite {
         inFlight++;
         new ReplyOrTimeout<PutOutcome>(
                         timeline, heldNanos + (options.timeoutMillis() + 300) * Timeline.MILLI, outcome -> {
-                            // A node may refuse any single copy, so none has to succeed.
                             write.addAttempt(new Write.Attempt(
-                                    process.node(),
-                                    w,
-                                    options.strict(),
-                                    invoked,
-                                    timeline.nowNanos(),
-                                    false,
-                                    ahead,
-                                    outcome));
+                                    process.node(), w, options.strict(), invoked, timeline.nowNanos(), ahead, outcome));
                             inFlight--;
                             boolean needsReminder =
                                     isFirst && sent > 1 && !hasEnded && outcome instanceof PutOutcome.Written;

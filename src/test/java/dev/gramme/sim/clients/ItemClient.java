@@ -7,6 +7,7 @@ import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.item.ItemWrite.Returned;
 import dev.gramme.model.item.ItemWrites;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
@@ -17,9 +18,11 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
+import dev.gramme.sim.checks.MajoritiesAreServed;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.StrongOperation;
 import dev.gramme.sim.history.StrongOperation.Condition;
 import dev.gramme.sim.history.StrongOperation.Kind;
@@ -33,6 +36,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An SDK that writes items with DynamoDB's API, through the production {@link ItemCall}. It repeats calls whose answers
@@ -218,17 +222,26 @@ public final class ItemClient {
                                     ? namesIn(ItemWrites.returnedBy(done))
                                     : null;
                     operation.answered(result, shown, timeline.nowNanos());
-                    if (result.compareTo(Result.DONE) < 0
-                            && Bucket.isStrong(call.key())
-                            && !isUpgrading
-                            && !window.isLate(operation)
-                            && !(answer != null && AwaitedResult.isLost(answer.outcome))) {
-                        cluster.strongMajorities()
-                                .unanswered(process.node(), call.key(), operation + " got " + answer, askedNanos);
+                    if (Bucket.isStrong(call.key())) {
+                        judge(process.node(), call.key(), operation, answer, askedNanos);
                     }
                     then.accept(result);
                 })
                 .run(reply -> run(process, () -> call.begin(hasOlderOwners), reply));
+    }
+
+    private void judge(NodeId asked, Key key, StrongOperation operation, @Nullable Answer answer, long askedNanos) {
+        MajoritiesAreServed checker = cluster.strongMajorities();
+        if (isUpgrading) {
+            checker.excused(Excuse.OLDER_MEMBER);
+        } else if (window.isLate(operation)) {
+            checker.excused(Excuse.MESSAGE_LOST);
+        } else if (answer != null
+                && (answer.result.compareTo(Result.DONE) >= 0 || AwaitedResult.isLost(answer.outcome))) {
+            checker.decided(asked, key, askedNanos);
+        } else {
+            checker.unanswered(asked, key, operation + " got " + answer, askedNanos);
+        }
     }
 
     /** Makes a single attempt, which no history records. */

@@ -171,7 +171,6 @@ public final class Lister {
                                                 timeline.nowNanos(),
                                                 aheadAtStart,
                                                 aheadAtEnd,
-                                                false,
                                                 entry.value()));
                             }
                         }

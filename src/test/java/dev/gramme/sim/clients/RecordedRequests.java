@@ -4,7 +4,6 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -37,18 +36,11 @@ final class RecordedRequests {
     void get(NodeProcess process, Key key, RequestOptions options, Consumer<@Nullable GetOutcome> then) {
         NodeId asked = process.node();
         int r = cluster.sites().quorumOf(options, options.r());
-        int needed = cluster.quorums().atMost(key, options, options.r(), r);
         cluster.sites().recordStart(asked, options);
         Consumer<Boolean> inSite = cluster.siteLatency().watch(process, key, options);
         long invoked = timeline.nowNanos();
         long aheadAtStart = cluster.node(asked).clock().aheadMillis();
-        boolean mustSucceedAtStart = options.quorum() != Quorum.LOCAL
-                && cluster.availability().mustSucceed(asked, key, needed, options.strict(), false, invoked);
         new ReplyOrTimeout<GetOutcome>(timeline, timeoutNanos(options), outcome -> {
-                    boolean mustSucceed = cluster.availability().outlastsPauses(asked, options.timeoutMillis())
-                            || (mustSucceedAtStart
-                                    && cluster.availability()
-                                            .mustSucceed(asked, key, needed, options.strict(), false, invoked));
                     inSite.accept(outcome instanceof GetOutcome.Read);
                     cluster.history()
                             .add(new Read(
@@ -61,7 +53,6 @@ final class RecordedRequests {
                                     timeline.nowNanos(),
                                     aheadAtStart,
                                     cluster.node(asked).clock().aheadMillis(),
-                                    mustSucceed,
                                     outcome));
                     then.accept(outcome);
                 })
@@ -99,23 +90,16 @@ final class RecordedRequests {
             Consumer<@Nullable PutOutcome> then) {
         NodeId asked = process.node();
         int w = cluster.quorums().ofWrite(options);
-        int needed = cluster.quorums().atMost(write.key(), options, options.w(), w);
         cluster.sites().recordStart(asked, options);
         Consumer<Boolean> inSite = cluster.siteLatency().watch(process, write.key(), options);
         long invoked = timeline.nowNanos();
         long ahead = cluster.node(asked).clock().aheadMillis();
-        boolean mustSucceedAtStart = options.quorum() != Quorum.LOCAL
-                && cluster.availability().mustSucceed(asked, write.key(), needed, options.strict(), true, invoked);
         new ReplyOrTimeout<PutOutcome>(timeline, timeoutNanos(options), outcome -> {
-                    boolean mustSucceed = cluster.availability().outlastsPauses(asked, options.timeoutMillis())
-                            || (mustSucceedAtStart
-                                    && cluster.availability()
-                                            .mustSucceed(asked, write.key(), needed, options.strict(), true, invoked));
                     inSite.accept(outcome instanceof PutOutcome.Written
                             || (outcome instanceof PutOutcome.Failed refused
                                     && refused.failure().isSameEverywhere()));
                     write.addAttempt(new Write.Attempt(
-                            asked, w, options.strict(), invoked, timeline.nowNanos(), mustSucceed, ahead, outcome));
+                            asked, w, options.strict(), invoked, timeline.nowNanos(), ahead, outcome));
                     then.accept(outcome);
                 })
                 .run(request::accept);

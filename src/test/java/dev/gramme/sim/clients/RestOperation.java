@@ -43,7 +43,6 @@ public record RestOperation(Write write, MultiMap conditions, RequestOptions opt
                             options.strict(),
                             invoked,
                             cluster.timeline().nowNanos(),
-                            false,
                             ahead,
                             outcome(reply, coordinator)));
                     then.accept(reply == null ? 0 : reply.status());

@@ -62,7 +62,7 @@ public final class SingleNodeWriter {
         long ahead = node.clock().aheadMillis();
         new ReplyOrTimeout<PutOutcome>(cluster.timeline(), 2L * TIMEOUT_MILLIS * Timeline.MILLI, outcome -> {
                     write.addAttempt(new Write.Attempt(
-                            node.id(), 1, false, invoked, cluster.timeline().nowNanos(), false, ahead, outcome));
+                            node.id(), 1, false, invoked, cluster.timeline().nowNanos(), ahead, outcome));
                     if (write.acknowledged()) {
                         node.note(ACKNOWLEDGED_ALONE);
                     }

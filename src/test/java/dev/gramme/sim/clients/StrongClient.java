@@ -28,6 +28,7 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.StrongOperation;
 import io.vertx.core.json.JsonObject;
@@ -225,8 +226,8 @@ public final class StrongClient {
                                 timeline.nowNanos());
                     } else {
                         read.answered(StrongOperation.Result.FAILED, null, timeline.nowNanos());
-                        unanswered(process, key, read, outcome, askedNanos);
                     }
+                    ended(process, key, read, outcome instanceof GetOutcome.Read, outcome, askedNanos);
                     begin();
                 })
                 .run(reply -> process.get(new GetCommand(key, options), reply));
@@ -303,9 +304,7 @@ public final class StrongClient {
                             : null;
                     write.answered(result, shown, timeline.nowNanos());
                     boolean isOpen = result.compareTo(StrongOperation.Result.DONE) < 0;
-                    if (isOpen) {
-                        unanswered(process, command.key(), write, outcome, askedNanos);
-                    }
+                    ended(process, command.key(), write, !isOpen, outcome, askedNanos);
                     long pauseNanos = random.between(10, 500) * Timeline.MILLI;
                     boolean mayRepeat = number < MAX_ATTEMPTS && timeline.nowNanos() + pauseNanos < untilNanos;
                     if (mayRepeat && !finished && random.chance(isOpen ? 0.9 : LOST_ANSWER_SHARE)) {
@@ -366,9 +365,19 @@ public final class StrongClient {
         return StrongOperation.counted(names, json.getInteger("count"));
     }
 
-    private void unanswered(
-            NodeProcess process, Key key, StrongOperation operation, @Nullable Object outcome, long askedNanos) {
-        if (patienceMillis == LONG_TIMEOUT_MILLIS && !window.isLate(operation)) {
+    private void ended(
+            NodeProcess process,
+            Key key,
+            StrongOperation operation,
+            boolean isDecided,
+            @Nullable Object outcome,
+            long askedNanos) {
+        if (patienceMillis != LONG_TIMEOUT_MILLIS || window.isLate(operation)) {
+            cluster.strongMajorities()
+                    .excused(window.isLate(operation) ? Excuse.MESSAGE_LOST : Excuse.DEADLINE_TOO_SHORT);
+        } else if (isDecided) {
+            cluster.strongMajorities().decided(process.node(), key, askedNanos);
+        } else {
             cluster.strongMajorities().unanswered(process.node(), key, operation + " got " + outcome, askedNanos);
         }
     }

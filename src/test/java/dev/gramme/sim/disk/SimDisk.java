@@ -224,6 +224,10 @@ public final class SimDisk {
         breaksAtNextFsync = true;
     }
 
+    public boolean isAboutToBreak() {
+        return breaksAtNextFsync;
+    }
+
     /** Lets no fsync end within this time. */
     public void stall(long nanos) {
         stalledUntilNanos = timeline.nowNanos() + nanos;

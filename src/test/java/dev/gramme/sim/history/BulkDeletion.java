@@ -152,7 +152,7 @@ public final class BulkDeletion {
 
     /** Returns a get that would have to see at least as much as this delete. */
     public Read asReadOf(Key key) {
-        return new Read(id, key, null, r, true, invokedNanos, invokedNanos, 0, 0, false, null);
+        return new Read(id, key, null, r, true, invokedNanos, invokedNanos, 0, 0, null);
     }
 
     @Override

@@ -31,5 +31,31 @@ public enum Excuse {
     /** Cut-off members take stray writes, and serve a deleted table if they form a quorum. */
     CATALOGUE_MISSED,
     /** The promise holds only once all members are upgraded. */
-    OLDER_MEMBER
+    OLDER_MEMBER,
+    /** A node that the request needed was down or paused. */
+    NODE_DOWN,
+    /** A node that the request needed was beyond a network partition. */
+    NODE_CUT_OFF,
+    /** A message to or from a node that the request needed was lost or late. */
+    MESSAGE_LOST,
+    /** A disk that the request needed was slow or failing. */
+    DISK_SLOW,
+    /** A disk that the request needed was full or unreadable. */
+    DISK_REFUSES,
+    /** An owner that the request needed was still rebuilding or checking its copy. */
+    COPY_INCOMPLETE,
+    /** A node that the request needed had just returned, and gossip had not caught up. */
+    NODE_RETURNING,
+    /** A node that the request needed was joining or leaving, or the ring had too few members. */
+    NOT_IN_RING,
+    /** The deadline left no time to try the hindered nodes first. */
+    DEADLINE_TOO_SHORT,
+    /** Queues were so short that a node could refuse any request. */
+    OVERLOADED,
+    /** The store refused the write itself, such as the late copy of a hedged one. */
+    WRITE_REFUSED,
+    /** Nodes may have disagreed about a strong key's proposer, because a fault had just begun or ended. */
+    RECENT_FAULT,
+    /** Half of a strong key's owners could not vote. */
+    NO_MAJORITY
 }

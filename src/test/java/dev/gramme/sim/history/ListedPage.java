@@ -40,7 +40,7 @@ public record ListedPage(
 
     /** Returns a get that would have to see at least as much as this page. */
     public Read asReadOf(Key key) {
-        return new Read("lister", key, asked, r, strict, invokedNanos, answeredNanos, 0, 0, false, null);
+        return new Read("lister", key, asked, r, strict, invokedNanos, answeredNanos, 0, 0, null);
     }
 
     /** Describes the page for a finding. */

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param aheadAtStartMillis how far the wall clock of the asked node was ahead of the simulated time when the request
  *     began
  * @param aheadAtEndMillis the same when it ended
- * @param mustSucceed as in {@link Write.Attempt}
  * @param outcome null if the client stopped waiting
  */
 public record Read(
@@ -25,7 +24,7 @@ public record Read(
         long answeredNanos,
         long aheadAtStartMillis,
         long aheadAtEndMillis,
-        boolean mustSucceed,
+
         @Nullable GetOutcome outcome) {
     /** The client that reads each key once more in the end, at R = N. */
     public static final String FINAL_READER = "final reader";

@@ -3,6 +3,7 @@ package dev.gramme.sim.history;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -12,9 +13,27 @@ public final class Tally {
     private static final class Counts {
         private long judged;
         private final Map<Excuse, Long> excused = new EnumMap<>(Excuse.class);
+
+        void add(Counts more) {
+            judged += more.judged;
+            more.excused.forEach((excuse, times) -> excused.merge(excuse, times, Long::sum));
+        }
+
+        double judgedShare() {
+            long all = judged
+                    + excused.values().stream().mapToLong(Long::longValue).sum();
+            return (double) judged / Math.max(1, all);
+        }
+
+        @Override
+        public String toString() {
+            return "judged " + judged + (excused.isEmpty() ? "" : ", excused " + excused);
+        }
     }
 
     private final Map<Class<?>, Counts> counts = new HashMap<>();
+    private final Counts puts = new Counts();
+    private final Counts gets = new Counts();
 
     private Counts of(Class<?> checker) {
         return counts.computeIfAbsent(checker, each -> new Counts());
@@ -44,6 +63,21 @@ public final class Tally {
         return excuse == null;
     }
 
+    /** Counts a plain put or get towards the share of those that had to succeed. */
+    public void requested(boolean isPut, @Nullable Excuse excuse) {
+        Counts requests = isPut ? puts : gets;
+        if (excuse == null) {
+            requests.judged++;
+        } else {
+            requests.excused.merge(excuse, 1L, Long::sum);
+        }
+    }
+
+    /** Returns the share of the plain puts or of the gets that had to succeed, whichever is lower. */
+    public double guaranteedShare() {
+        return Math.min(puts.judgedShare(), gets.judgedShare());
+    }
+
     public long judgedBy(Class<?> checker) {
         return of(checker).judged;
     }
@@ -58,19 +92,24 @@ public final class Tally {
     }
 
     public void add(Tally other) {
-        other.counts.forEach((checker, more) -> {
-            judged(checker, more.judged);
-            more.excused.forEach((excuse, times) -> of(checker).excused.merge(excuse, times, Long::sum));
-        });
+        other.counts.forEach((checker, more) -> of(checker).add(more));
+        puts.add(other.puts);
+        gets.add(other.gets);
     }
 
-    /** Returns a line for each checker. */
+    /** Returns a line for each checker, and the shares of the requests that had to succeed. */
     @Override
     public String toString() {
         return counts.entrySet().stream()
-                .map(each -> each.getKey().getSimpleName() + " judged " + each.getValue().judged
-                        + (each.getValue().excused.isEmpty() ? "" : ", excused " + each.getValue().excused))
-                .sorted()
-                .collect(Collectors.joining("\n"));
+                        .map(each -> each.getKey().getSimpleName() + " " + each.getValue())
+                        .sorted()
+                        .collect(Collectors.joining("\n"))
+                + share("puts", puts)
+                + share("gets", gets);
+    }
+
+    private static String share(String name, Counts requests) {
+        return String.format(
+                Locale.ROOT, "\n%.1f%% of plain %s had to succeed: %s", 100 * requests.judgedShare(), name, requests);
     }
 }

@@ -14,7 +14,6 @@ public final class Write {
      * One request.
      *
      * @param w W of the request, or else of the bucket
-     * @param mustSucceed whether enough nodes were reachable, for long enough, that the request had to succeed
      * @param aheadMillis how far the wall clock of the asked node was ahead of the simulated time
      * @param outcome null if the client stopped waiting
      */
@@ -24,7 +23,7 @@ public final class Write {
             boolean strict,
             long invokedNanos,
             long answeredNanos,
-            boolean mustSucceed,
+
             long aheadMillis,
             @Nullable PutOutcome outcome) {
         public boolean acknowledged() {

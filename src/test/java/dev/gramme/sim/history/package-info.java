@@ -21,8 +21,8 @@
  * reads see all earlier strict writes</td></tr> <tr><td>{@link
  * dev.gramme.sim.checks.history.LaterWritesWin}</td><td>the last write wins where it should</td></tr> <tr><td>{@link
  * dev.gramme.sim.checks.history.RetriesKeepLaterWrites}</td><td>no retry undoes a later write</td></tr> <tr><td>{@link
- * dev.gramme.sim.checks.history.ReachableQuorumsSucceed}</td><td>requests succeed if enough nodes are
- * reachable</td></tr> <tr><td>{@link dev.gramme.sim.checks.history.ReplicasConverge}</td><td>all owners end with the
+ * dev.gramme.sim.checks.history.ValidWritesAreAccepted}</td><td>no valid write is called
+ * invalid</td></tr> <tr><td>{@link dev.gramme.sim.checks.history.ReplicasConverge}</td><td>all owners end with the
  * same siblings</td></tr> <tr><td>{@link dev.gramme.sim.checks.history.StrictListingsSeeWrites}</td><td>strict listings
  * miss no key</td></tr> <tr><td>{@link dev.gramme.sim.checks.history.StrictListingsHideDeletes}</td><td>strict listings
  * show no deleted key</td></tr> <tr><td>{@link dev.gramme.sim.checks.history.ListingsAreComplete}</td><td>listings are

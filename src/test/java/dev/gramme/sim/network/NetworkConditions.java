@@ -34,6 +34,11 @@ public record NetworkConditions(
         return highLatency ? MIN_HIGH_LATENCY_NANOS + MAX_HIGH_LATENCY_NANOS : 0;
     }
 
+    /** Returns the time after which a message within one site counts as late. */
+    public long timelyHopMillis() {
+        return 10 + (highLatency ? MAX_HIGH_LATENCY_NANOS / Timeline.MILLI : 0);
+    }
+
     /** Returns the conditions without their faults. High latency is no fault and stays. */
     public NetworkConditions healed() {
         return new NetworkConditions(0, 0, 0, 0, false, 1, 0, highLatency);

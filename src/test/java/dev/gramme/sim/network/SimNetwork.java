@@ -37,6 +37,11 @@ public final class SimNetwork {
         void undeliverable(NodeId to, Message message);
     }
 
+    /** Learns whether messages are lost or late, other than by a network partition or a crash. */
+    public interface Observer {
+        void sent(NodeId from, NodeId to, Message message, boolean isTimely);
+    }
+
     private static final class Link {
         final long baseNanos;
         long lastArrivalNanos;
@@ -93,6 +98,7 @@ public final class SimNetwork {
     private final Map<NodeId, Long> resetNanos = new HashMap<>();
     private long bytesPerSecond;
     private long sentBytes;
+    private Observer observer = (from, to, message, isTimely) -> {};
     private NetworkConditions conditions = NetworkConditions.GOOD;
 
     private ToLongBiFunction<NodeId, NodeId> distanceNanos = (from, to) -> 0;
@@ -113,6 +119,10 @@ public final class SimNetwork {
 
     public SilentCoordinators silentCoordinators() {
         return silentCoordinators;
+    }
+
+    public void observe(Observer all) {
+        observer = all;
     }
 
     public void attach(NodeId id, Host host) {
@@ -229,12 +239,17 @@ public final class SimNetwork {
                 || silentCoordinators.loses(from, message)
                 || (message instanceof Message.KeyRequest request && losesRequests.test(to, request))
                 || (message instanceof Message.ReplicaPut && losesVersions.test(from, to))) {
+            observer.sent(from, to, message, false);
             return;
         }
         Packet packet = new Packet(bytes, timeline.nowNanos());
         Link link = links.computeIfAbsent(from, f -> new TreeMap<>())
                 .computeIfAbsent(to, t -> new Link(random.between(50 * Timeline.MICRO, Timeline.MILLI)));
-        lateForwards.pass(message, () -> transmit(link, from, to, address, packet));
+        lateForwards.pass(message, () -> {
+            long nanos =
+                    transmit(link, from, to, address, packet) - packet.sentNanos - distanceNanos.applyAsLong(from, to);
+            observer.sent(from, to, message, nanos <= conditions.timelyHopMillis() * Timeline.MILLI);
+        });
         if (random.chance(conditions.duplicateShare())) {
             transmit(link, from, to, address, packet);
         }
@@ -249,7 +264,8 @@ public final class SimNetwork {
         }
     }
 
-    private void transmit(Link link, NodeId from, NodeId to, String address, Packet packet) {
+    /** Returns the time of arrival. */
+    private long transmit(Link link, NodeId from, NodeId to, String address, Packet packet) {
         long nanos = link.baseNanos + random.exponential(link.baseNanos / 4) + distanceNanos.applyAsLong(from, to);
         if (random.chance(conditions.delayShare())) {
             nanos += random.exponential(conditions.meanDelayNanos());
@@ -266,6 +282,7 @@ public final class SimNetwork {
         // A network partition drops packets silently, so senders rarely hear of it.
         boolean notifiesOfSplit = notifiesSender && random.chance(SPLIT_NOTICE_SHARE);
         timeline.at(arrival, () -> arrive(from, to, address, packet, notifiesSender, notifiesOfSplit));
+        return arrival;
     }
 
     private void arrive(
@@ -283,6 +300,7 @@ public final class SimNetwork {
                 undelivered(from, to, packet, message);
             }
         } else if (silentCoordinators.refuses(to, message)) {
+            observer.sent(from, to, message, false);
             undelivered(from, to, packet, message);
         } else if (host(to).isUp() && host(to).address().equals(address)) {
             if (!packet.isReturned) {

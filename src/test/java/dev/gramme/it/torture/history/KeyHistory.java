@@ -135,7 +135,7 @@ final class KeyHistory {
 
     private static Write.Attempt withClockError(Write.Attempt a, long errorMillis) {
         return new Write.Attempt(
-                a.asked(), a.w(), a.strict(), a.invokedNanos(), a.answeredNanos(), false, errorMillis, a.outcome());
+                a.asked(), a.w(), a.strict(), a.invokedNanos(), a.answeredNanos(), errorMillis, a.outcome());
     }
 
     private void hide(Version version, long fromNanos) {
@@ -152,8 +152,8 @@ final class KeyHistory {
                 .forEach(each -> earlier.set(writes.indexOf(each)));
         CausalPast past = new CausalPast(CausalContext.EMPTY, 0, null, new BitSet(), earlier);
         Write write = history.write("a background delete", key, true, past, 0);
-        write.addAttempt(new Write.Attempt(
-                delete.asked(), QUORUM, false, delete.beganNanos(), delete.acceptedNanos(), false, 0, null));
+        write.addAttempt(
+                new Write.Attempt(delete.asked(), QUORUM, false, delete.beganNanos(), delete.acceptedNanos(), 0, null));
         hide(versions.recordUnseen(write, 0, delete.asked(), delete.beganNanos()), delete.beganNanos());
         if (isKept && errorMillis == 0) {
             BulkDeletion bulk = new BulkDeletion(write.name(), KeyRange.all(key.bucket()), QUORUM, delete.beganNanos());
@@ -184,7 +184,6 @@ final class KeyHistory {
                 get.endedNanos(),
                 aheadMillis,
                 aheadMillis,
-                false,
                 new GetOutcome.Read(state, 0, null, get.r()));
     }
 

@@ -231,7 +231,7 @@ class ViolationTest {
     }
 
     private List<Write.Attempt> attempt(PutOutcome outcome) {
-        return List.of(new Write.Attempt(NODE, 2, true, now(), end(), false, 0, outcome));
+        return List.of(new Write.Attempt(NODE, 2, true, now(), end(), 0, outcome));
     }
 
     private Operation.Get get(Operation.Put... shown) {

@@ -21,7 +21,7 @@ public interface Checker {
             new HedgesKeepLaterWrites(),
             new StrictReadsSeeWrites(),
             new FailedWritesNeverAppear(),
-            new ReachableQuorumsSucceed(),
+            new ValidWritesAreAccepted(),
             new ReplicasConverge(),
             new StrictListingsSeeWrites(),
             new StrictListingsHideDeletes(),

@@ -8,76 +8,37 @@ import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
+import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.network.NetworkPartition;
-import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
-/** Decides whether a request had to succeed, because the node that was asked could reach enough others. */
-public record AvailabilityRule(SimCluster cluster) {
-    /**
-     * Longer than the failure detector needs. When no fault has begun or ended for this time, every node knows which
-     * others are up.
-     */
-    static final long DETECTION_NANOS = 4 * Timeline.SECOND;
-
-    /**
-     * The detector needs longer on the smaller side of a network partition: a node that hears from few others first
-     * doubts itself (Lifeguard's local health), and still does if it is cut off again soon.
-     */
-    static final long MINORITY_DETECTION_NANOS = 9 * Timeline.SECOND;
-
-    /**
-     * @param quorum R or W
-     * @param writing whether the request is a write. Writes need nodes that are not known to be full; strict reads need
-     *     complete ones
-     */
-    public boolean mustSucceed(NodeId asked, Key key, int quorum, boolean strict, boolean writing, long invokedNanos) {
-        if (cluster.undisturbedSinceNanos() + DETECTION_NANOS + farNanos() > invokedNanos || !isUnhindered()) {
-            return false;
+/** Decides what a cluster owes to strong keys and to sites once its failure detector has caught up with all faults. */
+record CalmCluster(SimCluster cluster) {
+    /** Returns why a request for a strong key may have stayed undecided; null if it had to be decided. */
+    @Nullable
+    Excuse excuseForUndecided(NodeId asked, Key key, long invokedNanos) {
+        if (!isUnhindered()) {
+            return cluster.scenario().has(Feature.TINY_QUEUES)
+                    ? Excuse.OVERLOADED
+                    : isNetworkReliable() ? Excuse.DISK_SLOW : Excuse.MESSAGE_LOST;
         }
         SortedSet<NodeId> connected = connectedTo(asked);
         boolean inMajority = 2 * connected.size() > cluster.nodes().size();
-        if (!inMajority && cluster.undisturbedSinceNanos() + MINORITY_DETECTION_NANOS + farNanos() > invokedNanos) {
-            return false;
+        long detectionNanos = inMajority ? Recoveries.DETECTION_NANOS : Recoveries.MINORITY_DETECTION_NANOS;
+        if (cluster.undisturbedSinceNanos() + detectionNanos + farNanos() > invokedNanos) {
+            return Excuse.RECENT_FAULT;
         }
         boolean canBeOutvoted =
                 inMajority && topology(asked).settled().members().size() > 1;
-        if ((writing || strict) && !canBeOutvoted && hadUnconfirmedWrongTime(asked, invokedNanos)) {
-            return false;
+        if (!canBeOutvoted && hadUnconfirmedWrongTime(asked, invokedNanos)) {
+            return Excuse.CLOCK_WITHOUT_WITNESS;
         }
-        if (!serves(asked, connected) || (strict && !isRingConfirmed(asked, connected))) {
-            return false;
-        }
-        SortedSet<NodeId> able = new TreeSet<>(connected);
-        if (writing) {
-            able.removeIf(n -> cluster.node(n).disk().isKnownFull());
-            able.removeAll(joiningNodesWithoutFences(asked, connected));
-        }
-        int partition = cluster.partitionOf(key);
-        boolean hasReadErrors =
-                able.removeIf(n -> cluster.node(n).disk().readErrors().affects(partition));
-        boolean hasLostCopy = topology(asked).owners(partition).stream()
-                .anyMatch(n -> connected.contains(n)
-                        && cluster.node(n).disk().incompletePartitions().isDamaged(partition));
-        // A read can't count on a fallback in place of an owner that is up but has lost its copy or can't read it.
-        boolean needsOwners = strict || ((hasReadErrors || hasLostCopy) && !writing);
-        // Any owner may be the only one to which a strict write can be forwarded.
-        if (strict
-                && writing
-                && topology(asked).owners(partition).stream()
-                        .anyMatch(n -> connected.contains(n) && !isRingConfirmed(n, connected))) {
-            return false;
-        }
-        if (needsOwners && !writing) {
-            able.removeIf(n -> cluster.node(n).disk().incompletePartitions().isIncomplete(partition));
-        }
-        return connected.stream()
-                .map(n -> topology(n))
-                .allMatch(topology -> isEnough(topology, partition, quorum, needsOwners, writing, able));
+        return serves(asked, connected) && hasMajority(asked, key, invokedNanos) ? null : Excuse.NO_MAJORITY;
     }
 
     /** Such a node refuses writes that depend on a clock that is not set, and changes of what seems to have expired. */
@@ -107,24 +68,11 @@ public record AvailabilityRule(SimCluster cluster) {
     }
 
     /**
-     * Returns whether a request had to succeed although nodes were suspected: they only pause in turn, the asked node
-     * does not, and the deadline is longer than both pauses together.
-     */
-    public boolean outlastsPauses(NodeId asked, int timeoutMillis) {
-        return cluster.scenario().faults().equals(Set.of(Fault.PAUSES_IN_TURN))
-                && asked.equals(cluster.nodes().getFirst().id())
-                && timeoutMillis >= 3_000;
-    }
-
-    /**
      * Returns whether a request for a strong key had to be decided. It needs more than half of each set of owners, with
      * complete copies and room on their disks. Any node may have been its proposer, so all must have confirmed the
      * ring.
      */
-    boolean mustDecide(NodeId asked, Key key, long invokedNanos) {
-        if (!mustSucceed(asked, key, 1, true, true, invokedNanos)) {
-            return false;
-        }
+    private boolean hasMajority(NodeId asked, Key key, long invokedNanos) {
         int partition = cluster.partitionOf(key);
         SortedSet<NodeId> connected = connectedTo(asked);
         SortedSet<NodeId> able = new TreeSet<>(connected);
@@ -143,27 +91,6 @@ public record AvailabilityRule(SimCluster cluster) {
                                                         .filter(topology(n)::serves)
                                                         .count()
                                         > owners.size()));
-    }
-
-    /**
-     * Returns whether a node with this topology finds enough able nodes. A strict request needs that many owners in
-     * each ring. Any other request needs that many nodes, because an owner in one ring can stand in for an owner in the
-     * other.
-     */
-    private boolean isEnough(
-            Topology topology, int partition, int quorum, boolean strict, boolean writing, SortedSet<NodeId> able) {
-        List<NodeId> serving = able.stream().filter(topology::serves).toList();
-        List<List<NodeId>> sets = topology.quorums(partition);
-        for (int i = 0; i < sets.size(); i++) {
-            long reached =
-                    strict ? sets.get(i).stream().filter(serving::contains).count() : serving.size();
-            boolean isOld = i < sets.size() - 1;
-            int needed = cluster.quorums().nodes(quorum, strict, isOld ? topology.settled() : topology.latest());
-            if (reached < (writing && isOld ? Math.min(needed, sets.get(i).size()) : needed)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /**

@@ -1,0 +1,159 @@
+package dev.gramme.sim.availability;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.disk.SimDisk;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Everything that has kept nodes from serving one request, at any moment since it began. */
+final class Hindrances {
+    /** With any other hindrance, a node refuses at once. */
+    private static final Set<Excuse> SILENCING = EnumSet.of(
+            Excuse.NODE_DOWN,
+            Excuse.NODE_CUT_OFF,
+            Excuse.MESSAGE_LOST,
+            Excuse.DISK_SLOW,
+            Excuse.NODE_RETURNING,
+            Excuse.NOT_IN_RING);
+
+    private final SimCluster cluster;
+    private final Recoveries recoveries;
+    private final PlainRequest request;
+    private final NodeProcess asked;
+    private final long beganNanos;
+    private final SortedMap<NodeId, Set<Excuse>> byNode = new TreeMap<>();
+
+    Hindrances(SimCluster cluster, Recoveries recoveries, PlainRequest request, NodeProcess asked) {
+        this.cluster = cluster;
+        this.recoveries = recoveries;
+        this.request = request;
+        this.asked = asked;
+        this.beganNanos = cluster.timeline().nowNanos();
+    }
+
+    void add(NodeId node, Excuse hindrance) {
+        byNode.computeIfAbsent(node, first -> EnumSet.noneOf(Excuse.class)).add(hindrance);
+    }
+
+    Set<Excuse> of(NodeId node) {
+        return byNode.getOrDefault(node, Set.of());
+    }
+
+    boolean mayBeSilent(NodeId node) {
+        return byNode.containsKey(node) && !Collections.disjoint(of(node), SILENCING);
+    }
+
+    /** Adds the present hindrances of these nodes, and returns those that have answered promptly so far. */
+    List<SimNode> observe(Set<NodeId> members) {
+        List<SimNode> answering = new ArrayList<>();
+        for (NodeId id : members) {
+            SimNode node = cluster.node(id);
+            if (!node.isWorking() || node.process().startedNanos() > beganNanos) {
+                add(id, Excuse.NODE_DOWN);
+            } else if (!cluster.network().isConnected(asked.node(), id)
+                    || !cluster.network().isConnected(id, asked.node())) {
+                add(id, Excuse.NODE_CUT_OFF);
+            } else {
+                observeDisk(node);
+                observeProcess(node);
+                answering.add(node);
+            }
+        }
+        for (SimNode viewer : answering) {
+            answering.forEach(other -> observePair(viewer, other));
+        }
+        answering.removeIf(node -> mayBeSilent(node.id()) && !isAsked(node));
+        return answering;
+    }
+
+    private void observeDisk(SimNode node) {
+        SimDisk disk = node.disk();
+        int partition = request.partition();
+        addIf(recoveries.mayHaveSlowDisk(node.id()) || disk.isAboutToBreak(), node, Excuse.DISK_SLOW);
+        addIf(
+                disk.readErrors().affects(partition)
+                        || disk.corruptStates().isAny(partition)
+                        || (request.isPut() && (disk.isFull() || disk.isKnownFull())),
+                node,
+                Excuse.DISK_REFUSES);
+        ClusterView view = node.process().view();
+        if (!request.isPut() && view.topology().owns(node.id(), partition)) {
+            addIf(
+                    disk.incompletePartitions().isIncomplete(partition)
+                            || (!view.isDiskChecked() && !recoveries.mustBeConfirmed(node.id())),
+                    node,
+                    Excuse.COPY_INCOMPLETE);
+        }
+    }
+
+    private void observeProcess(SimNode node) {
+        NodeId id = node.id();
+        ClusterView view = node.process().view();
+        // A joining node stores nothing until every member has told it which tombstones were purged.
+        addIf(!view.serves(id) || !view.topology().settled().members().containsKey(id), node, Excuse.NOT_IN_RING);
+        if (request.options().strict() && (request.isPut() || isAsked(node))) {
+            boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
+            addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
+        }
+        if (request.isPut()) {
+            addIf(recoveries.mayRefuseAfterPause(id), node, Excuse.NODE_RETURNING);
+            addIf(
+                    Bucket.hasDocuments(request.key()) && !node.buckets().containsKey(Bucket.DOCUMENTS),
+                    node,
+                    Excuse.CATALOGUE_MISSED);
+            Now now = node.now();
+            boolean mayRefuse =
+                    now.trust() == Now.Trust.UNKNOWN || (!now.isConfirmed() && Bucket.hasDocuments(request.key()));
+            addIf(mayRefuse && !recoveries.mustBeConfirmed(id), node, Excuse.CLOCK_WITHOUT_WITNESS);
+        }
+    }
+
+    /** If one node is wrong about another, the request can count on only one of them. */
+    private void observePair(SimNode viewer, SimNode other) {
+        if (!request.isPut() && !isAsked(viewer) && !isAsked(other)) {
+            return;
+        }
+        ClusterView view = viewer.process().view();
+        ClusterView own = other.process().view();
+        NodeId id = other.id();
+        boolean isKnown = view.bootId(id) == own.bootId(id)
+                && (request.isPut() && !other.disk().isKnownFull() ? view.mayStore(id) : view.mayAnswer(id))
+                && view.topology().latest().version()
+                        >= own.topology().settled().version();
+        if (isKnown || (mayBeSilent(viewer.id()) && !isAsked(viewer)) || (mayBeSilent(id) && !isAsked(other))) {
+            return;
+        }
+        boolean blamesOther =
+                isAsked(viewer) || (!isAsked(other) && recoveries.absentNanos(other) >= recoveries.absentNanos(viewer));
+        SimNode blamed = blamesOther ? other : viewer;
+        addIf(!view.serves(id), blamed, Excuse.NOT_IN_RING);
+        addIf(recoveries.mayBeMisjudged(viewer) || recoveries.mayBeMisjudged(other), blamed, Excuse.NODE_RETURNING);
+    }
+
+    private boolean isAsked(SimNode node) {
+        return node.id().equals(asked.node());
+    }
+
+    private void addIf(boolean isHindered, SimNode node, Excuse hindrance) {
+        if (isHindered) {
+            add(node.id(), hindrance);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return byNode.toString();
+    }
+}

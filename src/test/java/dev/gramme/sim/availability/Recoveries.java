@@ -1,0 +1,109 @@
+package dev.gramme.sim.availability;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.network.NetworkPartition;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Bounds how long nodes may be wrong about each other after a fault. A stale view excuses a request only within these
+ * bounds, so a broken failure detector can't excuse itself.
+ */
+public final class Recoveries {
+    /** A probe, a suspicion that others confirm, and its gossip. */
+    public static final long DETECTION_NANOS = 4 * Timeline.SECOND;
+
+    /** A node that hears from few others first doubts itself (Lifeguard's local health), and so needs longer. */
+    public static final long MINORITY_DETECTION_NANOS = 9 * Timeline.SECOND;
+
+    private static final long LONG_AGO = Long.MIN_VALUE / 2;
+
+    private final SimCluster cluster;
+    private final Map<NodeId, Long> absentNanos = new HashMap<>();
+    private final Map<NodeId, Long> pausedNanos = new HashMap<>();
+    private final Map<NodeId, Long> slowNanos = new HashMap<>();
+    private long networkFaultNanos = LONG_AGO;
+
+    public Recoveries(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public void observe() {
+        long now = cluster.timeline().nowNanos();
+        for (SimNode node : cluster.nodes()) {
+            if (!node.isWorking()
+                    || node.disk().isKnownFull()
+                    || !node.process().view().takesRequests(node.id())) {
+                absentNanos.put(node.id(), now);
+            }
+            if (node.isPaused()) {
+                pausedNanos.put(node.id(), now);
+            }
+            if (node.disk().isSlow()) {
+                slowNanos.put(node.id(), now);
+            }
+        }
+        if (!cluster.network().splits().isEmpty()
+                || !cluster.network().conditions().isReliable()) {
+            networkFaultNanos = now;
+        }
+    }
+
+    /** Returns when a running node was last down, paused, full or outside the ring. */
+    long absentNanos(SimNode node) {
+        return Math.max(
+                absentNanos.getOrDefault(node.id(), LONG_AGO), node.process().startedNanos());
+    }
+
+    /** Whether a running node and the others may still be wrong about each other. */
+    boolean mayBeMisjudged(SimNode node) {
+        return isWithin(Math.max(absentNanos(node), networkFaultNanos), MINORITY_DETECTION_NANOS + farNanos());
+    }
+
+    /** Whether no fault has begun or ended for so long that the node must know which others it can reach. */
+    boolean isCalmFor(NodeId node) {
+        long nanos = reachesMajority(node) ? DETECTION_NANOS : MINORITY_DETECTION_NANOS;
+        return !isWithin(cluster.undisturbedSinceNanos(), nanos + farNanos())
+                && cluster.network().conditions().isReliable()
+                && cluster.network().splits().stream().noneMatch(NetworkPartition::oneWay);
+    }
+
+    /** Whether the other members must have confirmed the node's ring, disk and clock by now. */
+    boolean mustBeConfirmed(NodeId node) {
+        return isCalmFor(node)
+                && reachesMajority(node)
+                && cluster.rings().settled().members().size() > 1;
+    }
+
+    private boolean reachesMajority(NodeId node) {
+        Set<NodeId> members = cluster.rings().settled().memberIds();
+        long reached = members.stream()
+                .filter(other ->
+                        cluster.node(other).isWorking() && cluster.network().isConnected(node, other))
+                .count();
+        return 2 * reached > Math.max(members.size(), cluster.nodes().size());
+    }
+
+    /** {@code StaleRequestGuard} refuses puts for half a second, from a loop's first event after the pause. */
+    boolean mayRefuseAfterPause(NodeId node) {
+        return isWithin(pausedNanos.getOrDefault(node, LONG_AGO), 600 * Timeline.MILLI);
+    }
+
+    /** An fsync or a read that began on a slow disk outlasts the fault. */
+    boolean mayHaveSlowDisk(NodeId node) {
+        return isWithin(slowNanos.getOrDefault(node, LONG_AGO), Timeline.SECOND);
+    }
+
+    /** The failure detector waits longer for each probe if zones are far apart. */
+    private long farNanos() {
+        return 10 * cluster.sites().roundTripMillis() * Timeline.MILLI;
+    }
+
+    private boolean isWithin(long sinceNanos, long nanos) {
+        return cluster.timeline().nowNanos() - sinceNanos < nanos;
+    }
+}

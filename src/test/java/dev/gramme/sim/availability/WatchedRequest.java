@@ -1,0 +1,244 @@
+package dev.gramme.sim.availability;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.Feature;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.availability.PlainRequest.Need;
+import dev.gramme.sim.faults.Fault;
+import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.History;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Follows the nodes that one request may need, from its arrival to its answer. */
+public final class WatchedRequest {
+    /** The asked node can leave the request to others despite these. */
+    private static final Set<Excuse> BEARABLE = EnumSet.of(Excuse.DISK_REFUSES, Excuse.COPY_INCOMPLETE);
+
+    private final SimCluster cluster;
+    private final Recoveries recoveries;
+    private final NodeProcess asked;
+    private final PlainRequest request;
+    private final long beganNanos;
+    private final boolean beganCalm;
+    private final Hindrances hindrances;
+    private final Set<Need> needs = new LinkedHashSet<>();
+    private final SortedSet<NodeId> members = new TreeSet<>();
+    private final Set<ClusterView> views = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Long> messageIds = new HashSet<>();
+    private long hopMillis;
+    private boolean hasDamagedOwner;
+
+    public WatchedRequest(SimCluster cluster, Recoveries recoveries, NodeProcess asked, PlainRequest request) {
+        this.cluster = cluster;
+        this.recoveries = recoveries;
+        this.asked = asked;
+        this.request = request;
+        this.beganNanos = cluster.timeline().nowNanos();
+        this.beganCalm = recoveries.isCalmFor(asked.node());
+        this.hindrances = new Hindrances(cluster, recoveries, request, asked);
+        members.addAll(asked.topology().members());
+        members.add(asked.node());
+        if (cluster.node(asked.node()).process() != asked) {
+            hindrances.add(asked.node(), Excuse.NODE_DOWN);
+        }
+        observe();
+    }
+
+    public void observe() {
+        hopMillis = Math.max(hopMillis, cluster.network().conditions().timelyHopMillis());
+        for (SimNode node : hindrances.observe(members)) {
+            ClusterView view = node.process().view();
+            if (!view.topology().latest().members().containsKey(asked.node())) {
+                hindrances.add(asked.node(), Excuse.NOT_IN_RING);
+            } else if ((request.isPut() || node.process() == asked) && views.add(view)) {
+                String name = request.key().bucket();
+                BucketProperties bucket = node.buckets()
+                        .getOrDefault(
+                                name,
+                                BucketProperties.defaults(name, view.ring().replicas()));
+                needs.addAll(request.needs(view, bucket, asked.view().sites()));
+                view.topology().members().stream()
+                        .filter(members::add)
+                        .forEach(added -> hindrances.add(added, Excuse.NOT_IN_RING));
+            }
+        }
+        for (NodeId owner : owners()) {
+            hasDamagedOwner |= hindrances.of(owner).contains(Excuse.DISK_REFUSES)
+                    || cluster.node(owner).disk().incompletePartitions().isDamaged(request.partition());
+        }
+    }
+
+    /** A lost or late message about the key hinders the node that was asked for something. */
+    public void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
+        if (message instanceof Message.KeyRequest about && about.key().equals(request.key())) {
+            messageIds.add(about.id());
+            if (!isTimely) {
+                hinder(to);
+            }
+        } else if (!isTimely && message instanceof Message.KeyReply reply && messageIds.contains(reply.id())) {
+            hinder(from);
+        }
+    }
+
+    public void hinder(NodeId node) {
+        hindrances.add(node, Excuse.MESSAGE_LOST);
+    }
+
+    /** Returns why the request may have failed; null if it had to succeed. */
+    public @Nullable Excuse excuse() {
+        if (cluster.scenario().has(Feature.TINY_QUEUES)) {
+            return Excuse.OVERLOADED;
+        }
+        if (outlastsPauses()) {
+            return null;
+        }
+        for (Excuse own : hindrances.of(asked.node())) {
+            if (!BEARABLE.contains(own)) {
+                return own;
+            }
+        }
+        for (Need need : needs) {
+            Collection<NodeId> candidates = needsOwners() ? need.owners() : members;
+            if (count(candidates, this::counts) < need.count()) {
+                return firstHindrance(candidates).orElse(Excuse.NOT_IN_RING);
+            }
+        }
+        if (request.isLocal() && excuseForLocal() instanceof Excuse local) {
+            return local;
+        }
+        return hasTime() ? null : Excuse.DEADLINE_TOO_SHORT;
+    }
+
+    /** Nodes only pause in turn, the asked one never does, and the deadline is longer than both pauses together. */
+    private boolean outlastsPauses() {
+        return cluster.scenario().faults().equals(Set.of(Fault.PAUSES_IN_TURN))
+                && asked.node().equals(cluster.nodes().getFirst().id())
+                && members.stream().noneMatch(node -> hindrances.of(node).contains(Excuse.MESSAGE_LOST))
+                && request.options().timeoutMillis() >= 3_000;
+    }
+
+    /** A get can't count on a fallback in place of an owner that has lost its copy or can't read it. */
+    private boolean needsOwners() {
+        return request.options().strict() || (hasDamagedOwner && !request.isPut());
+    }
+
+    private boolean counts(NodeId node) {
+        if (request.isPut() || needsOwners()) {
+            return hindrances.of(node).isEmpty();
+        }
+        // The asked node reads its own hints only once it is among the first N nodes that it takes for up.
+        boolean isSpare = node.equals(asked.node())
+                && !isCalm()
+                && views.stream()
+                        .anyMatch(view ->
+                                view.forReads(request.partition()).spare().contains(node));
+        return !isSpare && Set.of(Excuse.COPY_INCOMPLETE).containsAll(hindrances.of(node));
+    }
+
+    /** A change of zones adds quorums in other sites, and a site's only owner needs a second disk nearby. */
+    private @Nullable Excuse excuseForLocal() {
+        if (cluster.scenario().has(Fault.CHANGE_ZONE)
+                && views.stream().anyMatch(view -> view.topology().target() != null)) {
+            return Excuse.NOT_IN_RING;
+        }
+        return request.isPut() && needs.stream().anyMatch(need -> need.count() == 1)
+                ? firstHindrance(asked.view().sites().near(List.copyOf(members)))
+                        .orElse(null)
+                : null;
+    }
+
+    private boolean hasTime() {
+        boolean needsLastResorts =
+                needs.stream().anyMatch(need -> count(need.owners(), this::isTrusted) < need.count());
+        WorstCase worst = worstCase(needsLastResorts);
+        int timeout = request.options().timeoutMillis();
+        return request.isPut()
+                ? worst.putEndsWithin(timeout, count(owners(), this::isTrusted) > 0, needsLastResorts)
+                : worst.getEndsWithin(timeout);
+    }
+
+    private WorstCase worstCase(boolean needsLastResorts) {
+        boolean asksSuspects = needsLastResorts && count(members, node -> counts(node) && !isTrusted(node)) > 0;
+        Predicate<NodeId> isSilent = node -> hindrances.mayBeSilent(node)
+                && !mustBeAvoided(node)
+                && views.stream().anyMatch(view -> asksSuspects ? view.mayAnswer(node) : isPreferred(node, view));
+        Collection<NodeId> tried = needsLastResorts && !request.options().strict() ? members : owners();
+        int silentOwners = count(owners(), isSilent);
+        long far = cluster.sites().roundTripMillis();
+        return new WorstCase(
+                2 * hopMillis + (request.isLocal() && !cluster.scenario().has(Fault.CHANGE_ZONE) ? 0 : far),
+                far,
+                silentOwners,
+                count(tried, isSilent) - silentOwners,
+                count(tried, node -> !hindrances.of(node).isEmpty() && !hindrances.mayBeSilent(node)));
+    }
+
+    /** Whether the node is unhindered, and no possible coordinator has suspected it. */
+    private boolean isTrusted(NodeId node) {
+        return hindrances.of(node).isEmpty() && views.stream().allMatch(view -> isPreferred(node, view));
+    }
+
+    private boolean isPreferred(NodeId node, ClusterView view) {
+        return view.isReadable(node) || (request.isPut() && view.isWritable(node));
+    }
+
+    /** Whether the failure detector has had its time, so that waiting for the node excuses nothing. */
+    private boolean mustBeAvoided(NodeId node) {
+        return isCalm() && !Collections.disjoint(hindrances.of(node), Set.of(Excuse.NODE_DOWN, Excuse.NODE_CUT_OFF));
+    }
+
+    private boolean isCalm() {
+        return beganCalm && cluster.undisturbedSinceNanos() < beganNanos && recoveries.isCalmFor(asked.node());
+    }
+
+    private Set<NodeId> owners() {
+        Set<NodeId> owners = new TreeSet<>();
+        needs.forEach(need -> owners.addAll(need.owners()));
+        return owners;
+    }
+
+    private Optional<Excuse> firstHindrance(Collection<NodeId> nodes) {
+        return nodes.stream().flatMap(node -> hindrances.of(node).stream()).min(Comparator.naturalOrder());
+    }
+
+    private static int count(Collection<NodeId> nodes, Predicate<NodeId> test) {
+        return (int) nodes.stream().filter(test).count();
+    }
+
+    @Override
+    public String toString() {
+        return request + " reached " + asked.node() + " at " + History.seconds(beganNanos) + " and needed " + needs
+                + (needsOwners() ? "" : " or fallbacks") + "; able "
+                + members.stream().filter(this::counts).toList()
+                + ", hindered " + hindrances + ", suspected or taken for down "
+                + members.stream()
+                        .filter(node -> views.stream().anyMatch(view -> !isPreferred(node, view)))
+                        .toList()
+                + ", rings "
+                + views.stream()
+                        .map(view -> view.topology().settled().version() + "/"
+                                + view.topology().phase())
+                        .distinct()
+                        .sorted()
+                        .toList()
+                + ", last fault at " + History.seconds(cluster.undisturbedSinceNanos());
+    }
+}

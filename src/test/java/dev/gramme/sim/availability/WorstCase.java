@@ -1,0 +1,43 @@
+package dev.gramme.sim.availability;
+
+/**
+ * The time that a request takes if it tries all hindered nodes first. The protocol's timeouts are repeated here on
+ * purpose, so that a longer one is noticed. All times are in milliseconds.
+ *
+ * @param roundTrip the longest between two unhindered nodes
+ * @param far what the protocol adds to its timeouts for other sites
+ * @param silentOwners hindered owners that may be asked and not answer
+ * @param silentOthers the same for other nodes, if they may be asked before the quorum is complete
+ * @param refusing hindered nodes that answer at once
+ */
+record WorstCase(long roundTrip, long far, int silentOwners, int silentOthers, int refusing) {
+    private static final long REPLICA_TIMEOUT = 400;
+    private static final long HEDGE = 20;
+    private static final long LATE_TIMER = 50;
+
+    /** Slow reads and fsyncs of healthy disks, or a document's wait for its previous version. */
+    private static final long LOCAL_WORK = 150;
+
+    /** See {@code ForwardAttempt.timeoutMillis} and {@code VersionSender.startTimer}. */
+    boolean putEndsWithin(long timeout, boolean hasTrustedOwner, boolean needsLastResorts) {
+        // Each refusal takes a round trip, and so does an offer that has ended on its way.
+        long left = timeout - (refusing + 2) * roundTrip;
+        for (int i = 0; i < silentOwners + (hasTrustedOwner ? 0 : silentOthers); i++) {
+            left = left / 2 - LATE_TIMER;
+        }
+        long coordination = roundTrip;
+        if (needsLastResorts) {
+            int timeouts = Math.min(1, silentOwners) + silentOthers;
+            coordination += refusing * roundTrip + timeouts * (REPLICA_TIMEOUT + far + LATE_TIMER);
+        }
+        // The asked node may give up on a working coordinator after half of the time, and begin again itself.
+        return left >= 2 * coordination + LOCAL_WORK;
+    }
+
+    /** See {@code GetSchedule}. A digest that differs costs a second round trip. */
+    boolean getEndsWithin(long timeout) {
+        long beforeFallbacks = Math.min(REPLICA_TIMEOUT + far, timeout / 2);
+        long hedges = (silentOwners + silentOthers) * (HEDGE + LATE_TIMER + roundTrip);
+        return timeout >= beforeFallbacks + hedges + (refusing + 2) * roundTrip + LOCAL_WORK;
+    }
+}

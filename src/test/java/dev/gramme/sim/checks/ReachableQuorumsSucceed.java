@@ -1,0 +1,122 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyCommand;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.availability.PlainRequest;
+import dev.gramme.sim.availability.Recoveries;
+import dev.gramme.sim.availability.WatchedRequest;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that the store is always writable: a put succeeds whenever its node can reach W nodes in time, and a get
+ * whenever it can reach R, also at the moment of a crash. {@link WatchedRequest} decides when that is so.
+ */
+public final class ReachableQuorumsSucceed extends LiveChecker {
+    /** Shorter than any fault that hinders a node without ending its process. */
+    private static final long POLL_NANOS = 20 * Timeline.MILLI;
+
+    private static final long GRACE_MILLIS = 300;
+
+    private final SimCluster cluster;
+    private final Recoveries recoveries;
+    private final Set<WatchedRequest> inFlight = new LinkedHashSet<>();
+    private boolean hasBegun;
+    private boolean hasWorkloadEnded;
+
+    public ReachableQuorumsSucceed(SimCluster cluster) {
+        super(cluster.timeline());
+        this.cluster = cluster;
+        this.recoveries = new Recoveries(cluster);
+    }
+
+    public void begin() {
+        hasBegun = true;
+        cluster.network().observe(this::sent);
+        poll();
+    }
+
+    /** Later requests meet a healed cluster. They are judged, but would flatter the shares in the tally. */
+    public void workloadEnded() {
+        hasWorkloadEnded = true;
+    }
+
+    private void poll() {
+        observe();
+        cluster.timeline().after(POLL_NANOS, this::poll);
+    }
+
+    /** Looks at all nodes, because the state of one has changed. */
+    public void observe() {
+        if (hasBegun) {
+            recoveries.observe();
+            inFlight.forEach(WatchedRequest::observe);
+        }
+    }
+
+    /** Records an injected failure, so that the requests in flight need not count on this node. */
+    public void hinder(NodeId node) {
+        inFlight.forEach(request -> request.hinder(node));
+    }
+
+    private void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
+        switch (message) {
+            case Message.Requests bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
+            case Message.Replies bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
+            default -> inFlight.forEach(request -> request.sent(from, to, message, isTimely));
+        }
+    }
+
+    /** Returns a receiver that judges the request's outcome, and passes it on to {@code answer}. */
+    public <T> Consumer<T> watch(NodeProcess asked, KeyCommand command, Consumer<T> answer) {
+        Key key = command.key();
+        if (!hasBegun || Bucket.isStrong(key) || Bucket.isAboutIndexes(key)) {
+            return answer;
+        }
+        boolean isPut = command instanceof PutCommand;
+        recoveries.observe();
+        WatchedRequest request = new WatchedRequest(
+                cluster, recoveries, asked, new PlainRequest(key, cluster.partitionOf(key), command.options(), isPut));
+        inFlight.add(request);
+        boolean isOfWorkload = !hasWorkloadEnded;
+        Consumer<Object> end = outcome -> {
+            if (inFlight.remove(request)) {
+                Excuse excuse = judge(request, outcome);
+                if (isOfWorkload) {
+                    tally().requested(isPut, excuse);
+                }
+            }
+        };
+        long patienceNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
+        cluster.timeline().after(patienceNanos, () -> end.accept("no answer"));
+        return outcome -> {
+            end.accept(outcome);
+            answer.accept(outcome);
+        };
+    }
+
+    private @Nullable Excuse judge(WatchedRequest request, Object outcome) {
+        request.observe();
+        // ValidWritesAreAccepted judges such refusals.
+        Excuse excuse =
+                outcome instanceof PutOutcome.Failed failed && failed.failure().isSameEverywhere()
+                        ? Excuse.WRITE_REFUSED
+                        : request.excuse();
+        if (judges(excuse) && !(outcome instanceof PutOutcome.Written || outcome instanceof GetOutcome.Read)) {
+            addFinding(request + "; it got " + outcome);
+        }
+        return excuse;
+    }
+}
