@@ -178,6 +178,9 @@ enum Mutant {
     READS_ONE_REPLICA(
             "network splits and isolated nodes", StrictReadsSeeWrites.class, RequestMutants.ReadsOneReplica::new),
     USES_NO_FALLBACKS("crashes", ReachableQuorumsSucceed.class, RequestMutants.UsesNoFallbacks::new),
+    AWAITS_VERDICT_ON_SUSPECTS(
+            "crashes + CLEAN_RESTART", ReachableQuorumsSucceed.class, FailoverMutants.AwaitsVerdictOnSuspects::new),
+    REPLACES_NO_SILENT_REPLICA("crashes", ReachableQuorumsSucceed.class, FailoverMutants.ReplacesNoSilentReplica::new),
     REPORTS_INDETERMINATE_AS_FAILED(
             "network splits and isolated nodes",
             FailedWritesNeverAppear.class,
