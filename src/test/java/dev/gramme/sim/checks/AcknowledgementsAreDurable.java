@@ -11,10 +11,12 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Holdings;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Checks that every acknowledgement is true when it is given. When a coordinator reports a write as done, W disks must
@@ -46,8 +48,8 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
     }
 
     /** A copy that was made since then may have been lost again before the answer. */
-    private boolean judgesSince(long nanos) {
-        return judges(cluster.history().losses().excuseForLosing(1, nanos, nowNanos()));
+    private boolean judgesSince(long nanos, Predicate<Holdings> holders) {
+        return judges(cluster.history().losses().excuseForLosing(holders, 1, nanos, nowNanos()));
     }
 
     public void requested(NodeId from, NodeId to, Message.ReplicaPut put) {
@@ -67,7 +69,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
             // state.
             return;
         }
-        if (reply.status() != ReplicaStatus.OK || !judgesSince(request.nanos())) {
+        if (reply.status() != ReplicaStatus.OK || !judgesSince(request.nanos(), Holdings.withKey(put.key()))) {
             return;
         }
         DiskContents disk = cluster.node(by).stored();
@@ -101,7 +103,8 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
     }
 
     public void answered(NodeId by, PutCommand command, PutOutcome outcome, long askedNanos) {
-        if (!(outcome instanceof PutOutcome.Written written) || !judgesSince(askedNanos)) {
+        if (!(outcome instanceof PutOutcome.Written written)
+                || !judgesSince(askedNanos, Holdings.withVersion(command.key(), written.dot()))) {
             return;
         }
         Key key = command.key();

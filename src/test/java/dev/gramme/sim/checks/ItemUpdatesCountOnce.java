@@ -13,6 +13,7 @@ import dev.gramme.sim.clients.ItemClient;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Forgetting;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.StrongOperation;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +55,9 @@ public final class ItemUpdatesCountOnce {
                 boolean isLost = !isThere && update.isDecided();
                 // An update is acknowledged with a single copy if its node can reach no other.
                 Excuse excuse = isLost
-                        ? cluster.history().losses().excuseForLosing(1, update.invokedNanos(), Long.MAX_VALUE)
+                        ? cluster.history()
+                                .losses()
+                                .excuseForLosing(Holdings.withKey(key), 1, update.invokedNanos(), Long.MAX_VALUE)
                         : null;
                 if (cluster.history().tally().judges(getClass(), excuse)
                         && (isLost || (isThere && !update.mayHaveActed()))) {

@@ -12,6 +12,7 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.VersionLedger;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
@@ -65,7 +66,10 @@ public final class RepeatsChangeNothing {
                         .allMatch(value -> value.content().expiresMillis() != 0);
         boolean isLost = write.attempts().stream()
                 .filter(Write.Attempt::acknowledged)
-                .allMatch(a -> history.losses().excuseForLosing(a.w(), a.invokedNanos(), a.answeredNanos()) != null);
+                .allMatch(a -> history.losses()
+                                .excuseForLosing(
+                                        Holdings.withWrite(write.key(), a), a.w(), a.invokedNanos(), a.answeredNanos())
+                        != null);
         if (isPurged || mayBePurgedNow || isLost) {
             return Excuse.RETRY_FORGOTTEN;
         }

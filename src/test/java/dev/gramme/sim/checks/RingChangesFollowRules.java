@@ -18,12 +18,14 @@ import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Holdings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Checks the rules that nodes follow while the ring changes:
@@ -100,7 +102,8 @@ public final class RingChangesFollowRules extends LiveChecker {
     public void received(NodeId self, ControlEvent.PartitionReceived report) {
         Transfer transfer = new Transfer(self, report.proposal(), report.partition());
         Long begun = begunNanos.get(transfer);
-        if (begun == null || !judges(cluster.history().losses().excuseForLosing(1, begun, nowNanos()))) {
+        Predicate<Holdings> holders = Holdings.withAnyKey(key -> cluster.partitionOf(key) == report.partition());
+        if (begun == null || !judges(cluster.history().losses().excuseForLosing(holders, 1, begun, nowNanos()))) {
             return;
         }
         checkPromises(transfer);

@@ -9,6 +9,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
+import dev.gramme.sim.history.Holdings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -140,7 +141,12 @@ public final class WritesStayReadable extends LiveChecker {
         if (!write.strict
                 || !judges(cluster.history()
                         .losses()
-                        .excuseForMissing(write.w, write.askedNanos, write.answeredNanos, nowNanos()))) {
+                        .excuseForMissing(
+                                Holdings.withVersion(write.key, write.dot),
+                                write.w,
+                                write.askedNanos,
+                                write.answeredNanos,
+                                nowNanos()))) {
             return;
         }
         List<NodeId> owners = ring.owners(partition);
@@ -197,6 +203,7 @@ public final class WritesStayReadable extends LiveChecker {
     private boolean mustSurvive(AcknowledgedWrite write) {
         return judges(cluster.history()
                 .losses()
-                .excuseForLosing(write.key, write.coordinator, write.w, write.askedNanos, write.answeredNanos));
+                .excuseForLosing(
+                        write.key, write.dot, write.coordinator, write.w, write.askedNanos, write.answeredNanos));
     }
 }

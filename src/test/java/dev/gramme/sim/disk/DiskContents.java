@@ -2,6 +2,7 @@ package dev.gramme.sim.disk;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -17,8 +18,10 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The data on one disk: the states of the keys that the node owns, its hints, and the fences of its partitions. */
 public final class DiskContents {
@@ -218,6 +221,16 @@ public final class DiskContents {
     private static boolean knows(VersionSet state, Version version) {
         return state.siblings().stream().anyMatch(s -> s.dot().equals(version.dot()))
                 || state.replaced().find(version.content().idempotencyKey()) != null;
+    }
+
+    /** Adds the contexts of the states and hints of some partitions to {@code contexts}. */
+    void addContexts(IntPredicate selected, Map<Key, CausalContext> contexts) {
+        IntStream.range(0, partitions.size())
+                .filter(selected)
+                .mapToObj(this::at)
+                .flatMap(partition ->
+                        Stream.concat(partition.states.keySet().stream(), partition.hints.keySet().stream()))
+                .forEach(key -> contexts.merge(key, mergedState(key).context(), CausalContext::join));
     }
 
     /** Merges the state and all hints of one key. */

@@ -1,11 +1,13 @@
 package dev.gramme.sim.disk;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.storage.log.MutationCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * One node's disk: a commit log. A record is visible as soon as it is appended. It is durable when an fsync has ended
@@ -95,6 +98,14 @@ public final class SimDisk {
     /** Returns the data that survives a crash. */
     public DiskContents durable() {
         return durable;
+    }
+
+    /** Returns the writes that the disk holds now in some partitions. */
+    public Holdings holdings(IntPredicate partitions) {
+        Map<Key, CausalContext> contexts = new HashMap<>();
+        durable.addContexts(partitions, contexts);
+        visible.addContexts(partitions, contexts);
+        return new Holdings(contexts);
     }
 
     /** Returns how often the partition has changed by other means than writes and purges of keys. */

@@ -2,6 +2,7 @@ package dev.gramme.sim.history;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -9,6 +10,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +35,7 @@ public final class Losses {
     }
 
     /** @param keepsOwnNanos the versions that the node itself has minted since this time are not lost */
-    private record Loss(NodeId node, Kind kind, long atNanos, long keepsOwnNanos) {}
+    private record Loss(NodeId node, Kind kind, long atNanos, long keepsOwnNanos, Holdings held) {}
 
     private record LostVotes(Predicate<Key> keys, long atNanos) {}
 
@@ -47,6 +49,7 @@ public final class Losses {
 
     private final List<LostVotes> lostVotes = new ArrayList<>();
     private final List<MissedPurge> missedPurges = new ArrayList<>();
+    private Function<NodeId, Holdings> disks = node -> Holdings.UNKNOWN;
 
     Losses(int replicas, long maxUnsyncedNanos) {
         this.replicas = replicas;
@@ -57,16 +60,29 @@ public final class Losses {
         return maxUnsyncedNanos;
     }
 
+    public void inspectDisksWith(Function<NodeId, Holdings> inspection) {
+        disks = inspection;
+    }
+
+    /** Records a loss that may affect all that the node's disk holds now. So call it before the data is gone. */
     public void record(NodeId node, Kind kind, long nowNanos) {
-        losses.add(new Loss(node, kind, nowNanos, Long.MAX_VALUE));
+        record(node, kind, nowNanos, kind == Kind.UNSYNCED_WRITES ? Holdings.UNKNOWN : disks.apply(node));
+    }
+
+    public void record(NodeId node, Kind kind, long nowNanos, Holdings held) {
+        losses.add(new Loss(node, kind, nowNanos, Long.MAX_VALUE, held));
         if ((replicas == 1 && anyDiskLost()) || 2 * nodesWith(Kind.REMOVED, 0, nowNanos) > replicas) {
             recordLostVotes(key -> true, nowNanos);
         }
     }
 
-    /** Returns why all {@code w} copies of a write that ran between these times may be gone; null if one is left. */
-    public @Nullable Excuse excuseForLosing(int w, long invokedNanos, long answeredNanos) {
-        int lostDisks = lostDisks(invokedNanos, Long.MAX_VALUE);
+    /**
+     * Returns why all {@code w} copies of a write that ran between these times may be gone; null if one is left.
+     *
+     * @param holders selects the disks that had a copy
+     */
+    public @Nullable Excuse excuseForLosing(Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos) {
+        int lostDisks = lostDisks(holders, invokedNanos, Long.MAX_VALUE);
         if (lostDisks >= w) {
             return Excuse.COPIES_LOST;
         }
@@ -74,11 +90,12 @@ public final class Losses {
     }
 
     /** The same, but also excuses a write that only removed nodes acknowledged, and then had to discard. */
-    public @Nullable Excuse excuseForLosing(Key key, NodeId coordinator, int w, long invokedNanos, long answeredNanos) {
+    public @Nullable Excuse excuseForLosing(
+            Key key, Dot dot, NodeId coordinator, int w, long invokedNanos, long answeredNanos) {
         List<NodeId> discarding = discarding(key, invokedNanos);
         return discarding.contains(coordinator) && discarding.size() >= w
                 ? Excuse.COPIES_LOST
-                : excuseForLosing(w, invokedNanos, answeredNanos);
+                : excuseForLosing(Holdings.withVersion(key, dot), w, invokedNanos, answeredNanos);
     }
 
     private List<NodeId> discarding(Key key, long writtenNanos) {
@@ -96,7 +113,13 @@ public final class Losses {
 
     /** Returns why a quorum that overlaps with that of such a write may miss it at {@code readNanos}; else null. */
     public @Nullable Excuse excuseForMissing(int w, long invokedNanos, long answeredNanos, long readNanos) {
-        int lostDisks = lostDisks(invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
+        return excuseForMissing(any -> true, w, invokedNanos, answeredNanos, readNanos);
+    }
+
+    /** The same for a write whose {@code holders} are known. */
+    public @Nullable Excuse excuseForMissing(
+            Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos, long readNanos) {
+        int lostDisks = lostDisks(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
         if (lostDisks >= w || nodesWith(Kind.UNWITNESSED_ROLLBACK, invokedNanos, readNanos) > 0) {
             return Excuse.COPIES_LOST;
         }
@@ -104,8 +127,9 @@ public final class Losses {
     }
 
     /** Wiped disks count as one, because each is rebuilt before the next is wiped. */
-    private int lostDisks(long fromNanos, long toNanos) {
-        return nodesWith(Kind.SILENT, fromNanos, toNanos) + Math.min(1, nodesWith(Kind.WIPED_DISK, fromNanos, toNanos));
+    private int lostDisks(Predicate<Holdings> holders, long fromNanos, long toNanos) {
+        return nodesWith(Kind.SILENT, holders, fromNanos, toNanos)
+                + Math.min(1, nodesWith(Kind.WIPED_DISK, holders, fromNanos, toNanos));
     }
 
     /**
@@ -117,7 +141,7 @@ public final class Losses {
                 .filter(event ->
                         event.node.equals(node) && (event.kind == Kind.SILENT || event.kind == Kind.WIPED_DISK))
                 .findFirst()
-                .ifPresent(event -> losses.add(new Loss(node, event.kind, nowNanos, startedNanos)));
+                .ifPresent(event -> losses.add(new Loss(node, event.kind, nowNanos, startedNanos, disks.apply(node))));
     }
 
     /** Whether the only losses since a version was minted are quarantines at its own node, which must keep it. */
@@ -174,14 +198,21 @@ public final class Losses {
     }
 
     public boolean anyDiskLost() {
-        return lostDisks(0, Long.MAX_VALUE) > 0;
+        return lostDisks(any -> true, 0, Long.MAX_VALUE) > 0;
     }
 
     /** Returns how many nodes had such a loss between the two times. */
     public int nodesWith(Kind kind, long fromNanos, long toNanos) {
+        return nodesWith(kind, any -> true, fromNanos, toNanos);
+    }
+
+    private int nodesWith(Kind kind, Predicate<Holdings> holders, long fromNanos, long toNanos) {
         SortedSet<NodeId> nodes = new TreeSet<>();
         for (Loss event : losses) {
-            if (event.kind == kind && event.atNanos >= fromNanos && event.atNanos <= toNanos) {
+            if (event.kind == kind
+                    && event.atNanos >= fromNanos
+                    && event.atNanos <= toNanos
+                    && holders.test(event.held)) {
                 nodes.add(event.node);
             }
         }

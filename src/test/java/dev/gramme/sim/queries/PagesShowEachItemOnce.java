@@ -7,10 +7,12 @@ import dev.gramme.protocol.query.ItemPage;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,11 +165,14 @@ public final class PagesShowEachItemOnce {
             if (search.stored().table().isAlwaysWritable() && !search.isConsistent()) {
                 return Excuse.SLOPPY_QUORUM;
             }
+            Predicate<Holdings> holders = Holdings.withKey(search.stored().keyOf(current.item))
+                    .or(Holdings.withKey(search.listedKeyOf(current.item)));
             return isLinearizable
                     ? null
                     : cluster.history()
                             .losses()
-                            .excuseForLosing(cluster.scenario().replicas(), current.sentNanos, current.sentNanos);
+                            .excuseForLosing(
+                                    holders, cluster.scenario().replicas(), current.sentNanos, current.sentNanos);
         }
 
         private boolean judges(@Nullable Excuse excuse) {

@@ -5,6 +5,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>any write after it had expired.
  * </ul>
  *
- * <p>The checker ignores an acknowledgement by W disks if W or more of them may have lost the write: through lost
- * disks, or through crashes at durability {@code interval}.
+ * <p>The checker ignores an acknowledgement by W disks if W or more that held the write may have lost it: through
+ * lost disks, or through crashes at durability {@code interval}.
  */
 public final class AcknowledgedWritesSurvive implements Checker {
     @Override
@@ -98,13 +99,19 @@ public final class AcknowledgedWritesSurvive implements Checker {
 
     private static @Nullable Excuse excuse(Write write, Write.Attempt attempt, History history) {
         if (!(attempt.outcome() instanceof PutOutcome.Written written)) {
-            return history.losses().excuseForLosing(attempt.w(), attempt.invokedNanos(), attempt.answeredNanos());
+            return history.losses()
+                    .excuseForLosing(
+                            Holdings.withKey(write.key()),
+                            attempt.w(),
+                            attempt.invokedNanos(),
+                            attempt.answeredNanos());
         }
         return history.losses().spare(write.key(), written.coordinator(), attempt.invokedNanos())
                 ? null
                 : history.losses()
                         .excuseForLosing(
                                 write.key(),
+                                written.dot(),
                                 written.coordinator(),
                                 attempt.w(),
                                 attempt.invokedNanos(),

@@ -5,6 +5,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -45,6 +46,7 @@ public final class BatchesAreStoredWhole implements Checker {
                         ? Excuse.COPIES_LOST
                         : history.losses()
                                 .excuseForLosing(
+                                        Holdings.withAnyKey(batch::contains),
                                         attempt.acknowledged() ? attempt.w() : 1,
                                         attempt.invokedNanos(),
                                         attempt.answeredNanos()))

@@ -6,6 +6,7 @@ import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
@@ -58,7 +59,11 @@ public final class StrictReadsSeeWrites implements Checker {
                                 && history.quorumsMeet(a, read)
                                 && binds.test(history.losses()
                                         .excuseForMissing(
-                                                a.w(), a.invokedNanos(), a.answeredNanos(), read.answeredNanos())));
+                                                Holdings.withWrite(write.key(), a),
+                                                a.w(),
+                                                a.invokedNanos(),
+                                                a.answeredNanos(),
+                                                read.answeredNanos())));
     }
 
     private static boolean shows(Read read, GetOutcome.Read answer, Write write, History history) {
