@@ -16,6 +16,8 @@ public enum Feature {
     TINY_QUEUES,
     /** Keys forget their writes within a run. */
     SHORT_MEMORIES,
+    /** Before the faults begin, the busiest keys see dozens of actors and forget most of their changes. */
+    AGED_KEYS,
     /** Pages and batches hold a few keys. */
     SMALL_PAGES,
     BACKGROUND_DELETES,
@@ -43,8 +45,11 @@ public enum Feature {
 
     /** Returns the features without which this one can't run. */
     Set<Feature> needs() {
-        return this == TRANSACTIONS || this == UNDECIDED_WRITES
-                ? Set.of(STRONG_KEYS)
-                : this == ITEMS ? Set.of(DOCUMENTS, STRONG_KEYS) : Set.of();
+        return switch (this) {
+            case TRANSACTIONS, UNDECIDED_WRITES -> Set.of(STRONG_KEYS);
+            case ITEMS -> Set.of(DOCUMENTS, STRONG_KEYS);
+            case AGED_KEYS -> Set.of(DOCUMENTS, SHORT_MEMORIES);
+            default -> Set.of();
+        };
     }
 }

@@ -53,6 +53,8 @@ public enum RareCase {
     BULK_DELETE_DONE,
     /** A background delete was cancelled before it was done. */
     BULK_DELETE_CANCELLED,
+    /** A document had dozens of actors and forgotten changes when the faults began. */
+    DOCUMENT_AGED,
     /** Members returned after their removal from the ring. */
     REMOVED_MEMBERS_RETURNED,
     /** A node gained a partition whose owners were all removed by force. */

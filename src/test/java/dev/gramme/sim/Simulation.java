@@ -16,6 +16,7 @@ import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.checks.ReachableQuorumsSucceed;
 import dev.gramme.sim.checks.history.Checker;
 import dev.gramme.sim.checks.history.DotsAreUnique;
+import dev.gramme.sim.clients.AgingClient;
 import dev.gramme.sim.clients.FinalReads;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
@@ -126,6 +127,7 @@ public final class Simulation {
         List<StreamedBucket> streamed = StreamedBucket.setUp(cluster);
         advance(SETTLE_NANOS);
         awaitCompletePartitions();
+        AgingClient.run(cluster);
         Traffic traffic = new Traffic(cluster, streamed, this::report);
         cluster.backups().begin();
         cluster.reachableQuorums().begin();
@@ -150,6 +152,9 @@ public final class Simulation {
         cluster.reachableQuorums().workloadEnded();
         cluster.backups().finish();
         advance(DRAIN_NANOS);
+        if (cluster.scenario().has(Fault.DEAD_MEMBER)) {
+            report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).awaitSurvivors());
+        }
         faultInjector.ringChanges().awaitRemovals();
         traffic.awaitBackgroundWork();
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());

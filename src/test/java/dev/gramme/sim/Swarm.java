@@ -34,6 +34,7 @@ public final class Swarm {
 
     /** An operator's changes of the ring. A StatefulSet would undo them. */
     private static final Set<Fault> RING_CHANGES = EnumSet.of(
+            Fault.DEAD_MEMBER,
             Fault.JOIN,
             Fault.LEAVE,
             Fault.WEIGHT,
@@ -47,6 +48,7 @@ public final class Swarm {
 
     /** Only the first of these destroys data in a run. */
     private static final Set<Fault> FIRST_LOSSES = EnumSet.of(
+            Fault.DEAD_MEMBER,
             Fault.WIPE_ONCE,
             Fault.LOSE_HINTS,
             Fault.ROLL_BACK_DISK,
@@ -73,6 +75,7 @@ public final class Swarm {
 
     /** A node with an empty directory adopts the first cluster that it meets, even that of a foreign volume. */
     private static final Set<Fault> EMPTY_DIRECTORIES = EnumSet.of(
+            Fault.DEAD_MEMBER,
             Fault.WIPE_ONCE,
             Fault.WIPE_REPEATEDLY,
             Fault.DRAIN_IN_TURN,
@@ -99,8 +102,8 @@ public final class Swarm {
             }
         }
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
-        faults.removeIf(
-                fault -> !dice.fork("fault " + fault).chance(fault == Fault.ROLLING_UPGRADE ? 0.15 : faultShare));
+        faults.removeIf(fault -> !dice.fork("fault " + fault)
+                .chance(fault == Fault.ROLLING_UPGRADE || fault == Fault.DEAD_MEMBER ? 0.15 : faultShare));
         dice.shuffle(faults);
         for (Fault fault : faults) {
             scenario = fits(fault, scenario) ? scenario.plus(fault) : scenario;
@@ -130,6 +133,7 @@ public final class Swarm {
         int nodes = scenario.nodes().low();
         return switch (fault) {
             case PAUSES_IN_TURN -> nodes >= 3;
+            case DEAD_MEMBER -> nodes >= 3 && !scenario.changesReplicas();
             case FOREIGN_VOLUMES ->
                 nodes >= 3 && !scenario.hasPods() && Collections.disjoint(scenario.faults(), EMPTY_DIRECTORIES);
             case RETURN_AFTER_REMOVAL, ABSENCES_IN_TURN, CUT_OFF_OWNERS -> nodes > scenario.replicas();
@@ -179,7 +183,7 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, LATE_TIMERS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS ->
                 Formats.FIRST;
-            case RARE_TICKS, FEW_PARTITIONS, STRICT_BUCKETS -> Formats.FIRST;
+            case RARE_TICKS, FEW_PARTITIONS, STRICT_BUCKETS, AGED_KEYS -> Formats.FIRST;
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;

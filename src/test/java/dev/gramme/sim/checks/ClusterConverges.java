@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /**
  * Checks that a healed cluster converges within a time limit:
@@ -50,16 +51,33 @@ public final class ClusterConverges {
      * wrong.
      */
     public List<String> await() {
+        return await(this::remaining, ringChanges::removeAllDestroyed);
+    }
+
+    /** The same for the owners that are left while a dead member is still in the ring. */
+    public List<String> awaitSurvivors() {
+        return await(this::differencesOfSurvivors, () -> {});
+    }
+
+    private List<String> differencesOfSurvivors() {
+        List<String> remaining = new ArrayList<>();
+        checkEqualStates(cluster.rings().settled(), remaining);
+        return remaining.stream()
+                .map("and with a dead member in the ring, "::concat)
+                .toList();
+    }
+
+    private List<String> await(Supplier<List<String>> check, Runnable operator) {
         Timeline timeline = cluster.timeline();
         long roundTripNanos = cluster.sites().roundTripMillis() * Timeline.MILLI
                 + cluster.network().conditions().addedRoundTripNanos();
         long limitNanos = LIMIT_NANOS + ROUND_TRIPS_PER_PARTITION * cluster.partitions() * roundTripNanos;
         long deadline = timeline.nowNanos() + limitNanos;
-        List<String> remaining = remaining();
+        List<String> remaining = check.get();
         while (!remaining.isEmpty() && timeline.nowNanos() < deadline) {
-            ringChanges.removeAllDestroyed();
+            operator.run();
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
-            remaining = remaining();
+            remaining = check.get();
         }
         cluster.history().tally().judged(getClass(), cluster.partitions());
         String limit = History.seconds(limitNanos) + " after the last fault ";
@@ -103,7 +121,11 @@ public final class ClusterConverges {
     /** No client has read anything before this check, so only anti-entropy can have made the states equal. */
     private void checkEqualStates(Ring settled, List<String> remaining) {
         for (int partition = 0; partition < settled.partitions(); partition++) {
-            List<NodeId> owners = settled.owners(partition);
+            List<NodeId> owners = new ArrayList<>(settled.owners(partition));
+            owners.removeAll(cluster.pool().destroyed());
+            if (owners.isEmpty()) {
+                continue;
+            }
             NodeId first = owners.getFirst();
             SortedMap<Key, VersionSet> expected = states(first, partition);
             long root = trees(first).root(partition);

@@ -122,6 +122,11 @@ public enum Fault {
     REPLACE,
     /** A member is destroyed with its disk and removed from the ring by force. First loss only. */
     REMOVE,
+    /**
+     * A member is destroyed early, and stays in the ring until the clients have stopped and the others have converged
+     * without it. First loss only.
+     */
+    DEAD_MEMBER,
     /** A ring change is cancelled while it is in progress. */
     CANCEL,
     /** A second ring change is committed while one is in progress. */

@@ -122,6 +122,8 @@ public final class FaultInjector {
                 new ForeignVolumes(cluster, () -> healed).begin(dice);
             } else if (fault == Fault.TRUNCATE_FILES) {
                 files.beginTruncation(dice);
+            } else if (fault == Fault.DEAD_MEMBER) {
+                timeline.after(dice.between(200, 3_000) * Timeline.MILLI, () -> ringChanges.destroyAnyMember(dice));
             } else if (fault == Fault.LOSE_SITE) {
                 new LostSite(cluster).begin(dice);
             } else if (fault == Fault.DRAIN_IN_TURN) {
@@ -278,6 +280,7 @@ public final class FaultInjector {
                     CUT_SITE,
                     LAGGING_SITES,
                     LOSE_SITE,
+                    DEAD_MEMBER,
                     DRAIN_IN_TURN,
                     INTERRUPT_SCALING,
                     MISS_NEW_BUCKETS,

@@ -15,6 +15,7 @@ import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -189,25 +190,29 @@ public final class RingChangeInjector {
      * Destroys a member with its disk, unless a disk has lost data before. No store can keep what two lost disks alone
      * had.
      */
-    void destroyMember(Randomness dice, boolean isToBeReplaced) {
-        Ring ring = cluster.rings().settled();
+    Optional<SimNode> destroyAnyMember(Randomness dice) {
         if (healed.getAsBoolean()
                 || cluster.history().losses().anyDiskLost()
                 || !cluster.quorums().mayLoseDisk()) {
-            return;
+            return Optional.empty();
         }
-        SimNode member = cluster.node(dice.pick(new ArrayList<>(ring.memberIds())));
+        SimNode member =
+                cluster.node(dice.pick(new ArrayList<>(cluster.rings().settled().memberIds())));
         if (cluster.pool().isDestroyed(member.id())) {
-            return;
+            return Optional.empty();
         }
         cluster.disturbed();
         cluster.history().losses().record(member.id(), Losses.Kind.SILENT, timeline.nowNanos());
         cluster.pool().destroy(member);
-        removeDestroyed(
-                member,
-                isToBeReplaced
-                        || ring.members().size() - leaving.size()
-                                <= cluster.scenario().replicas());
+        return Optional.of(member);
+    }
+
+    /** Destroys a member, and has the operator take it out of the ring at once. */
+    void destroyMember(Randomness dice, boolean isToBeReplaced) {
+        int staying = cluster.rings().settled().members().size() - leaving.size();
+        destroyAnyMember(dice)
+                .ifPresent(member -> removeDestroyed(
+                        member, isToBeReplaced || staying <= cluster.scenario().replicas()));
     }
 
     /**
