@@ -409,7 +409,7 @@ public final class ForwardedCommand extends Operation {
     /** Tries the next candidate, unless all nodes are slow. */
     private void timedOut(EventContext event) {
         ForwardAttempt last = candidates.silent().getLast();
-        if (context.hedging().mayAskFallback(last.kind, last.sentNanos, event.nanos())
+        if (context.hedging().mayAskFallback(last.kind, !request.isStrong(), last.sentNanos, event.nanos())
                 || event.cluster().view().seemsCutOff()) {
             tryNext(event);
         } else {

@@ -92,7 +92,7 @@ final class VersionSender {
         if (isAnswered && extendTimer(attempt, event)) {
             return;
         }
-        if (context.hedging().mayAskFallback(RequestKind.STORE, attempt.sentNanos, event.nanos())) {
+        if (context.hedging().mayAskFallback(RequestKind.STORE, !isAnswered, attempt.sentNanos, event.nanos())) {
             attempt.state = State.LATE;
         } else {
             startTimer(attempt, event);

@@ -56,12 +56,20 @@ public final class Hedging {
 
     /** Whether a request that has timed out at one node may ask a fallback. That is free while other nodes are fast. */
     public boolean mayAskFallback(RequestKind kind, long sentNanos, long nowNanos) {
+        return mayAskFallback(kind, /* isAwaitedWrite= */ false, sentNanos, nowNanos);
+    }
+
+    /**
+     * @param isAwaitedWrite whether a client still waits for this plain write. It may then use a reserve, because the
+     *     hedges of reads empty the budget just when a node has crashed
+     */
+    public boolean mayAskFallback(RequestKind kind, boolean isAwaitedWrite, long sentNanos, long nowNanos) {
         if (usual(kind).isOutrun(sentNanos, nowNanos)) {
             return true;
         }
         // The records of a batch were sent together, and must go to a fallback together.
         if (sentNanos != paidSentNanos || nowNanos != paidNanos) {
-            if (!budget.take(/* isEarly= */ false)) {
+            if (!(isAwaitedWrite ? budget.takeForWrite() : budget.take(/* isEarly= */ false))) {
                 return false;
             }
             paidSentNanos = sentNanos;

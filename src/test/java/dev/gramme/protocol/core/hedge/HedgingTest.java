@@ -3,6 +3,7 @@ package dev.gramme.protocol.core.hedge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HedgingTest {
@@ -65,6 +66,13 @@ class HedgingTest {
         assertThat(hedging.isSlow(PEER, 799 * MILLI)).isTrue();
         hedging.overtaken(PEER, 5_000 * MILLI);
         assertThat(hedging.isSlow(PEER, 5_000 * MILLI)).isFalse();
+    }
+
+    @Test
+    void writes_overdraw_the_budget_by_a_bounded_reserve() {
+        hedges(1_000, 20);
+        assertThat(IntStream.range(0, 1_000).filter(sent -> hedging.mayAskFallback(KIND, true, sent, 400 * MILLI)))
+                .hasSize(HedgeBudget.RESERVED_FOR_WRITES);
     }
 
     @Test

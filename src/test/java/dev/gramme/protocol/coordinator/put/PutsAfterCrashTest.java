@@ -1,0 +1,52 @@
+package dev.gramme.protocol.coordinator.put;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** An owner has just crashed, nobody suspects it yet, and reads have used up the budget for hedges. */
+class PutsAfterCrashTest {
+    private static final Key KEY = Key.of("b", "k");
+
+    private final MiniCluster cluster = new MiniCluster(5, 3);
+    private final List<NodeId> owners = cluster.owners(KEY);
+
+    @Test
+    void a_forwarded_put_tries_the_next_owner() {
+        NodeId asked = cluster.nonOwner(KEY);
+        useUpHedges(asked);
+        cluster.silentlyDown(owners.getFirst());
+
+        assertThat(put(asked)).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    @Test
+    void a_coordinator_asks_fallbacks() {
+        useUpHedges(owners.getFirst());
+        cluster.silentlyDown(owners.get(1));
+        cluster.silentlyDown(owners.get(2));
+
+        assertThat(put(owners.getFirst())).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    private void useUpHedges(NodeId node) {
+        cluster.lost = flight -> true;
+        for (int i = 0; i < 60; i++) {
+            cluster.send(node, new GetCommand(KEY, RequestOptions.DEFAULT.withTimeoutMillis(500)));
+        }
+        cluster.pass(600);
+        cluster.lost = flight -> false;
+    }
+
+    private PutOutcome put(NodeId asked) {
+        return cluster.put(asked, cluster.command(KEY, CausalContext.EMPTY, "v").withOptions(RequestOptions.DEFAULT));
+    }
+}
