@@ -2,6 +2,7 @@ package dev.gramme.sim.availability;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
@@ -24,6 +25,7 @@ final class Hindrances {
             Excuse.NODE_DOWN,
             Excuse.NODE_CUT_OFF,
             Excuse.MESSAGE_LOST,
+            Excuse.INJECTED_FAILURE,
             Excuse.DISK_SLOW,
             Excuse.NODE_RETURNING,
             Excuse.NOT_IN_RING);
@@ -101,8 +103,12 @@ final class Hindrances {
     private void observeProcess(SimNode node) {
         NodeId id = node.id();
         ClusterView view = node.process().view();
-        // A joining node stores nothing until every member has told it which tombstones were purged.
-        addIf(!view.serves(id) || !view.topology().settled().members().containsKey(id), node, Excuse.NOT_IN_RING);
+        addIf(
+                !view.takesRequests(id)
+                        || !view.serves(asked.node())
+                        || (request.isPut() && mayLackFences(id, view.topology())),
+                node,
+                Excuse.NOT_IN_RING);
         if (request.options().strict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
@@ -118,6 +124,18 @@ final class Hindrances {
                     now.trust() == Now.Trust.UNKNOWN || (!now.isConfirmed() && Bucket.hasDocuments(request.key()));
             addIf(mayRefuse && !recoveries.mustBeConfirmed(id), node, Excuse.CLOCK_WITHOUT_WITNESS);
         }
+    }
+
+    /** A joining node stores nothing until every member has told it which tombstones were purged. */
+    private boolean mayLackFences(NodeId node, Topology topology) {
+        Set<NodeId> members = topology.settled().memberIds();
+        return !members.contains(node)
+                && !(recoveries.isCalmFor(node)
+                        && cluster.network().splits().isEmpty()
+                        && members.stream()
+                                .map(cluster::node)
+                                .allMatch(member ->
+                                        member.isWorking() && !member.disk().isKnownFull()));
     }
 
     /** If one node is wrong about another, the request can count on only one of them. */

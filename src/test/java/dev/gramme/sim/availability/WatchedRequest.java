@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /** Follows the nodes that one request may need, from its arrival to its answer. */
 public final class WatchedRequest {
     /** The asked node can leave the request to others despite these. */
-    private static final Set<Excuse> BEARABLE = EnumSet.of(Excuse.DISK_REFUSES, Excuse.COPY_INCOMPLETE);
+    private static final Set<Excuse> BEARABLE =
+            EnumSet.of(Excuse.MESSAGE_LOST, Excuse.DISK_REFUSES, Excuse.COPY_INCOMPLETE);
 
     private final SimCluster cluster;
     private final Recoveries recoveries;
@@ -66,9 +67,7 @@ public final class WatchedRequest {
         hopMillis = Math.max(hopMillis, cluster.network().conditions().timelyHopMillis());
         for (SimNode node : hindrances.observe(members)) {
             ClusterView view = node.process().view();
-            if (!view.topology().latest().members().containsKey(asked.node())) {
-                hindrances.add(asked.node(), Excuse.NOT_IN_RING);
-            } else if ((request.isPut() || node.process() == asked) && views.add(view)) {
+            if (view.serves(asked.node()) && (request.isPut() || node.process() == asked) && views.add(view)) {
                 String name = request.key().bucket();
                 BucketProperties bucket = node.buckets()
                         .getOrDefault(
@@ -91,15 +90,15 @@ public final class WatchedRequest {
         if (message instanceof Message.KeyRequest about && about.key().equals(request.key())) {
             messageIds.add(about.id());
             if (!isTimely) {
-                hinder(to);
+                hindrances.add(to, Excuse.MESSAGE_LOST);
             }
         } else if (!isTimely && message instanceof Message.KeyReply reply && messageIds.contains(reply.id())) {
-            hinder(from);
+            hindrances.add(from, Excuse.MESSAGE_LOST);
         }
     }
 
     public void hinder(NodeId node) {
-        hindrances.add(node, Excuse.MESSAGE_LOST);
+        hindrances.add(node, Excuse.INJECTED_FAILURE);
     }
 
     /** Returns why the request may have failed; null if it had to succeed. */
@@ -124,14 +123,16 @@ public final class WatchedRequest {
         if (request.isLocal() && excuseForLocal() instanceof Excuse local) {
             return local;
         }
-        return hasTime() ? null : Excuse.DEADLINE_TOO_SHORT;
+        return excuseByTime();
     }
 
     /** Nodes only pause in turn, the asked one never does, and the deadline is longer than both pauses together. */
     private boolean outlastsPauses() {
         return cluster.scenario().faults().equals(Set.of(Fault.PAUSES_IN_TURN))
                 && asked.node().equals(cluster.nodes().getFirst().id())
-                && members.stream().noneMatch(node -> hindrances.of(node).contains(Excuse.MESSAGE_LOST))
+                && members.stream()
+                        .allMatch(node ->
+                                Set.of(Excuse.NODE_DOWN, Excuse.NODE_RETURNING).containsAll(hindrances.of(node)))
                 && request.options().timeoutMillis() >= 3_000;
     }
 
@@ -165,14 +166,24 @@ public final class WatchedRequest {
                 : null;
     }
 
-    private boolean hasTime() {
+    private @Nullable Excuse excuseByTime() {
         boolean needsLastResorts =
                 needs.stream().anyMatch(need -> count(need.owners(), this::isTrusted) < need.count());
         WorstCase worst = worstCase(needsLastResorts);
+        boolean hearsNoPeer = count(owners(), node -> isTrusted(node) && !node.equals(asked.node())) == 0;
+        if (!request.isPut()
+                && !needsOwners()
+                && needsLastResorts
+                && hearsNoPeer
+                && worst.silentOwners() + worst.silentOthers() > 0) {
+            // This looks like an overload, so the get asks fallbacks only while the budget for hedges lasts.
+            return Excuse.OVERLOADED;
+        }
         int timeout = request.options().timeoutMillis();
-        return request.isPut()
+        boolean hasTime = request.isPut()
                 ? worst.putEndsWithin(timeout, count(owners(), this::isTrusted) > 0, needsLastResorts)
                 : worst.getEndsWithin(timeout);
+        return hasTime ? null : Excuse.DEADLINE_TOO_SHORT;
     }
 
     private WorstCase worstCase(boolean needsLastResorts) {

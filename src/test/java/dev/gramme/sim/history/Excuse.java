@@ -38,6 +38,8 @@ public enum Excuse {
     NODE_CUT_OFF,
     /** A message to or from a node that the request needed was lost or late. */
     MESSAGE_LOST,
+    /** The simulator made a call fail at a node that the request needed. */
+    INJECTED_FAILURE,
     /** A disk that the request needed was slow or failing. */
     DISK_SLOW,
     /** A disk that the request needed was full or unreadable. */
@@ -50,7 +52,7 @@ public enum Excuse {
     NOT_IN_RING,
     /** The deadline left no time to try the hindered nodes first. */
     DEADLINE_TOO_SHORT,
-    /** Queues were so short that a node could refuse any request. */
+    /** Queues were so short that a node could refuse any request, or all other owners were silent as in an overload. */
     OVERLOADED,
     /** The store refused the write itself, such as the late copy of a hedged one. */
     WRITE_REFUSED,
