@@ -22,6 +22,8 @@ public final class JvmFlags {
 
     private static final List<String> SMALL_COLLECTOR = List.of("-XX:+UseSerialGC");
 
+    private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m ";
+
     private JvmFlags() {}
 
     /**
@@ -33,9 +35,9 @@ public final class JvmFlags {
         return ofNode(COLLECTOR, javaVersion, given);
     }
 
-    /** As {@link #ofNode}, with the collector that needs the least memory and CPU time. */
+    /** As {@link #ofNode}, with the collector and the JIT compiler that need the least memory and CPU time. */
     public static List<String> ofSmallNode(int javaVersion, String given) {
-        return ofNode(SMALL_COLLECTOR, javaVersion, given);
+        return ofNode(SMALL_COLLECTOR, javaVersion, QUICK_START + given);
     }
 
     private static List<String> ofNode(List<String> collector, int javaVersion, String given) {

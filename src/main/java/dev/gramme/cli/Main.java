@@ -45,6 +45,8 @@ public final class Main {
         System.setProperty("jdk.console", "java.base");
         // By default, Java withholds the password in HTTPS_PROXY from the proxy.
         System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "none");
+        // Key stores exist only in memory, so stretching their constant password would only slow the start.
+        System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
         Utf8.output();
         int status = run(args);
         RestClient.endAll();

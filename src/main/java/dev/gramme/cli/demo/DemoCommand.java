@@ -81,6 +81,7 @@ public final class DemoCommand extends Subcommand {
         prepare(nodes, extra, DemoName.of(root, all));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(all, root), "gramme-demo-stop"));
         System.out.println("Starting " + nodeCount + " nodes in " + root);
+        System.out.println("Waiting until they have started, found each other and compared their partitions ...");
         for (DemoNode node : nodes) {
             node.start();
         }

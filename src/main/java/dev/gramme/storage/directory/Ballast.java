@@ -3,6 +3,7 @@ package dev.gramme.storage.directory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -50,11 +51,14 @@ public final class Ballast {
         }
         try (Disk.LogFile open = Disk.exists(file) ? disk.open(file) : disk.create(file)) {
             open.truncate(Math.min(bytes, wantedBytes));
-            byte[] block = new byte[BLOCK_BYTES];
+            ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+            long[] noise = new long[BLOCK_BYTES / Long.BYTES];
+            ThreadLocalRandom random = ThreadLocalRandom.current();
             for (long at = bytes; at < Math.min(wantedBytes, bytes + STEP_BYTES); at += BLOCK_BYTES) {
                 // Zeros would take no space on a file system that compresses.
-                ThreadLocalRandom.current().nextBytes(block);
-                open.write(ByteBuffer.wrap(block), at);
+                Arrays.setAll(noise, any -> random.nextLong());
+                block.clear().asLongBuffer().put(noise);
+                open.write(block, at);
             }
             open.force();
         }
