@@ -8,6 +8,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.sim.Runs.Run;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.history.StrongKeysAreLinearizable;
+import dev.gramme.sim.engine.Share;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Tally;
 import java.util.ArrayList;

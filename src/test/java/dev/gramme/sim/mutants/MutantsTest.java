@@ -3,8 +3,8 @@ package dev.gramme.sim.mutants;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.sim.Runs;
-import dev.gramme.sim.Share;
 import dev.gramme.sim.Simulation;
+import dev.gramme.sim.engine.Share;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

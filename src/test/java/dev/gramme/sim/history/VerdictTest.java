@@ -1,8 +1,8 @@
-package dev.gramme.sim;
+package dev.gramme.sim.history;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.sim.history.Tally;
+import dev.gramme.sim.Simulation;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;

@@ -1,4 +1,4 @@
-package dev.gramme.sim;
+package dev.gramme.sim.engine;
 
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,7 +24,7 @@ public record Share(int number, int shares) {
         return new Share(Integer.parseInt(parts[0]), Integer.parseInt(parts[1]));
     }
 
-    boolean isAll() {
+    public boolean isAll() {
         return shares == 1;
     }
 

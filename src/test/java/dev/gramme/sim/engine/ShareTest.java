@@ -1,4 +1,4 @@
-package dev.gramme.sim;
+package dev.gramme.sim.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
