@@ -11,13 +11,10 @@
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
 
-    <!-- The values for -Dquick. Otherwise the profile "checks" overrides them. -->
-    <checks.enabled>false</checks.enabled>
+    <!-- The value for -Dquick. Otherwise the profile "start-cache" overrides it. -->
     <start-cache.skip>true</start-cache.skip>
     <!-- Warnings don't fail the build, and take most of Error Prone's time. Clear this property to see them. -->
     <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
-    <!-- Only -Pall runs Error Prone on the tests, because that takes half a minute. -->
-    <error-prone.tests></error-prone.tests>
 
     <!-- Quarkus adds its own JVM flags for the tests to this property. -->
     <argLine></argLine>
@@ -29,8 +26,8 @@
     <!-- Huge pages save CPU time on Linux. The other two flags silence systems without them. .mvn/jvm.config has the
          same flags for Maven itself. -->
     <huge-pages>-XX:+UseTransparentHugePages -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off</huge-pages>
-    <!-- In short tests, the optimising compiler takes more CPU time than it saves. -->
-    <short.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m ${huge-pages}</short.jvm>
+    <!-- In short tests, the optimising compiler takes more CPU time than it saves. Real nodes verify the bytecode. -->
+    <short.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${huge-pages}</short.jvm>
     <!-- The short suite skips tests tagged "slow", uses fewer seeds, and starts only one real cluster. -->
     <simulator.jvm>${short.jvm}</simulator.jvm>
     <test.excluded-tags>slow</test.excluded-tags>
@@ -55,7 +52,6 @@
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <exec-plugin.version>3.6.2</exec-plugin.version>
     <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
-    <clean-plugin.version>3.5.0</clean-plugin.version>
     <resources-plugin.version>3.4.0</resources-plugin.version>
     <cyclonedx-plugin.version>2.9.1</cyclonedx-plugin.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
@@ -73,6 +69,8 @@
     <native.build-args>
       <!-- H2 allocates off-heap memory in a static initialiser, and that can't be stored in the image heap. -->
       --initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,
+      <!-- Vert.x refers to the bindings for OpenSSL, whose initialisers need a library that Gramme never loads. -->
+      --initialize-at-run-time=io.netty.internal.tcnative,
       <!-- The server command sets these on the JVM. Static initialisers read them, which here run at build time. -->
       -J-Dvertx.disableURIValidation=true,
       -J-Djdk.tls.rejectClientInitiatedRenegotiation=true,
@@ -205,7 +203,7 @@
     <dependency><groupId>io.rest-assured</groupId><artifactId>rest-assured</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.6</version><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>1.4.1</version><scope>test</scope></dependency>
+    <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>1.4.1</version><scope>test</scope></dependency>
     <!-- For the tests of DynamoDB's API, with the JDK's own HTTP client. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>dynamodb-enhanced</artifactId><version>${aws-sdk.version}</version><scope>test</scope>
@@ -231,7 +229,7 @@
         <!-- For quarkus:dev, which bypasses the server command that normally sets this. -->
         <configuration><jvmArgs>-Dvertx.disableURIValidation=true</jvmArgs></configuration>
         <executions>
-          <execution><goals><goal>build</goal><goal>generate-code</goal><goal>generate-code-tests</goal></goals></execution>
+          <execution><goals><goal>build</goal><goal>generate-code-tests</goal></goals></execution>
         </executions>
       </plugin>
       <!-- The command line uses the Java client. Compiling its sources here avoids having to install it first. -->
@@ -278,8 +276,9 @@
           <argLine>@{argLine} ${selected.jvm} ${test.jvm}</argLine>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
-            <!-- In production, the server command sets this. -->
+            <!-- In production, the server command sets these. -->
             <vertx.disableURIValidation>true</vertx.disableURIValidation>
+            <keystore.pkcs12.keyPbeIterationCount>1</keystore.pkcs12.keyPbeIterationCount>
             <!-- Matches the native build. Process tests on the JVM run without it. -->
             <native.aes>true</native.aes>
           </systemPropertyVariables>
@@ -302,28 +301,22 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- Marks a build without the linters, for the profile checks-after-quick. -->
-      <plugin>
-        <artifactId>maven-resources-plugin</artifactId>
-        <version>${resources-plugin.version}</version>
-        <executions>
-          <execution>
-            <id>mark-unchecked</id>
-            <phase>generate-sources</phase>
-            <goals><goal>copy-resources</goal></goals>
-            <configuration>
-              <skip>${checks.enabled}</skip>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-              <resources>
-                <resource><directory>.config</directory><includes><include>compiled-without-checks</include></includes></resource>
-              </resources>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
     <pluginManagement>
       <plugins>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>${resources-plugin.version}</version></plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>${spotless-plugin.version}</version>
+          <configuration>
+            <java>
+              <includes><include>src/*/java/**/*.java</include><include>src/test/applications/*/java/**/*.java</include><include>clients/**/src/*/java/**/*.java</include></includes>
+              <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
+        </plugin>
         <!-- For releases: cyclonedx:makeBom lists the shipped libraries and their licences in target/bom.json. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
@@ -341,29 +334,18 @@
   </build>
 
   <profiles>
-    <!-- The format check, the linters, and the start cache in target/quarkus-app. -Dquick skips them all. -->
+    <!-- The format check and the linters, for ./gramme lint. -->
     <profile>
       <id>checks</id>
-      <activation><property><name>!quick</name></property></activation>
-      <properties>
-        <checks.enabled>true</checks.enabled>
-        <start-cache.skip>${quarkus.native.enabled}</start-cache.skip>
-      </properties>
       <build>
+        <!-- Maven would consider the classes of other builds up to date, and not lint them. -->
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <version>${spotless-plugin.version}</version>
-            <configuration>
-              <java>
-                <includes><include>src/*/java/**/*.java</include><include>src/test/applications/*/java/**/*.java</include><include>clients/**/src/*/java/**/*.java</include></includes>
-                <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
-                <removeUnusedImports/>
-              </java>
-            </configuration>
             <executions>
-              <!-- Runs after compilation, so that compiler errors come first, and before the tests, to fail early. -->
+              <!-- Runs after compilation, so that compiler errors come first. -->
               <execution><id>format</id><phase>process-test-classes</phase><goals><goal>check</goal></goals></execution>
             </executions>
           </plugin>
@@ -396,7 +378,7 @@
                     <arg>-XDcompilePolicy=simple</arg>
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>${error-prone.tests}</arg>
+                    <arg>-Xplugin:ErrorProne ${error-prone.warnings}</arg>
                   </compilerArgs>
                   <annotationProcessorPaths>
                     <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
@@ -441,6 +423,17 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Makes the start cache in target/quarkus-app. -->
+    <profile>
+      <id>start-cache</id>
+      <activation><property><name>!quick</name></property></activation>
+      <properties><start-cache.skip>${quarkus.native.enabled}</start-cache.skip></properties>
+      <build>
+        <plugins>
           <!-- Runs after quarkus:build, because plugins of the same phase run in the order of their declaration. -->
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
@@ -463,40 +456,6 @@
       </build>
     </profile>
 
-    <!-- Deletes the classes of a -Dquick build. Maven would otherwise consider them up to date, and not lint them. -->
-    <profile>
-      <id>checks-after-quick</id>
-      <activation>
-        <property><name>!quick</name></property>
-        <file><exists>${basedir}/target/compiled-without-checks</exists></file>
-      </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-clean-plugin</artifactId>
-            <version>${clean-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>drop-unchecked</id>
-                <phase>generate-sources</phase>
-                <goals><goal>clean</goal></goals>
-                <configuration>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset><directory>${project.build.outputDirectory}</directory></fileset>
-                    <fileset>
-                      <directory>${project.build.directory}</directory>
-                      <includes><include>compiled-without-checks</include></includes>
-                    </fileset>
-                  </filesets>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
     <!-- Splits the tests into three groups. With -Dtest, the selected tests instead run once, with all their seeds,
          even if they are tagged "slow". -->
     <profile>
@@ -504,7 +463,9 @@
       <activation><property><name>!test</name></property></activation>
       <properties>
         <rest.tests>dev/gramme/http/*Test.java, dev/gramme/http/access/*Test.java, dev/gramme/http/rest/**/*Test.java, **/LogSetupTest.java, **/UnusedInstrumentationTest.java</rest.tests>
-        <simulator.tests>dev/gramme/sim/**/*Test.java, **/*ModelTest.java, **/RingAgreementTest.java, **/RingMutantsTest.java</simulator.tests>
+        <!-- This loads every test class twice, to see whether it needs Quarkus. -->
+        <rest.libraries>io.quarkus:quarkus-junit</rest.libraries>
+        <simulator.tests>dev/gramme/model/**/*Test.java, dev/gramme/protocol/**/*Test.java, dev/gramme/sim/**/*Test.java, **/*ModelTest.java</simulator.tests>
       </properties>
       <build>
         <plugins>
@@ -512,12 +473,12 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration><excludedGroups>${test.excluded-tags}</excludedGroups></configuration>
             <executions>
-              <!-- Unit tests, in two processes. -->
+              <!-- Unit tests of the outer packages. -->
               <execution>
                 <id>default-test</id>
                 <configuration>
                   <argLine>@{argLine} ${test.jvm} ${short.jvm} ${test.seeds}</argLine>
-                  <forkCount>2</forkCount>
+                  <classpathDependencyExcludes>${rest.libraries}</classpathDependencyExcludes>
                   <runOrder>alphabetical</runOrder>
                   <excludes>
                     <exclude>**/*$*</exclude>
@@ -536,8 +497,7 @@
                   <includes><include>${rest.tests}</include></includes>
                 </configuration>
               </execution>
-              <!-- Simulations share no state and read no clock, so they run in parallel in one JVM, which warms up only
-                   once. -->
+              <!-- The pure packages and the simulator run the same code, so they share one JVM, which warms up once. -->
               <execution>
                 <id>simulator-test</id>
                 <phase>test</phase>
@@ -546,10 +506,8 @@
                   <skipTests>${simulator.skip}</skipTests>
                   <argLine>@{argLine} ${test.jvm} ${simulator.jvm} ${test.seeds}</argLine>
                   <includes><include>${simulator.tests}</include></includes>
-                  <systemPropertyVariables>
-                    <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-                    <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
-                  </systemPropertyVariables>
+                  <runOrder>alphabetical</runOrder>
+                  <classpathDependencyExcludes>${rest.libraries}</classpathDependencyExcludes>
                 </configuration>
               </execution>
             </executions>
@@ -563,18 +521,17 @@
     <profile>
       <id>process-tests</id>
       <activation><property><name>!it.test</name></property></activation>
-      <properties><it.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</it.jvm></properties>
+      <properties><it.jvm>${short.jvm} -XX:+UseSerialGC</it.jvm></properties>
     </profile>
 
     <!-- Runs every test with all its seeds, instead of the short suite. -->
     <profile>
       <id>all</id>
       <properties>
-        <simulator.jvm></simulator.jvm>
+        <simulator.jvm>${huge-pages}</simulator.jvm>
         <test.excluded-tags></test.excluded-tags>
         <test.seeds></test.seeds>
         <it.test>*IT</it.test>
-        <error-prone.tests>-Xplugin:ErrorProne ${error-prone.warnings}</error-prone.tests>
       </properties>
     </profile>
 

@@ -34,6 +34,7 @@ jobs:
           python-version: "3.10"
       - run: pip install -e '.[dev]' && ruff format --check && ruff check && mypy
         working-directory: clients/python
+      - run: ./gramme lint
       # With CI set, tests fail without the optional tools that only .ci/run installs.
       - run: env -u CI ./gramme test
 

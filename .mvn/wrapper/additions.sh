@@ -2,9 +2,6 @@
 
 if jdk=$("$scriptDir/gramme" jdk 2>/dev/null); then export JAVA_HOME="$jdk"; fi
 
-# The linters would delay the start of dev mode by minutes, and a profile can't depend on the goal.
-case " $* " in *' quarkus:dev '*) set -- -Dquick "$@" ;; esac
-
 # Prints the URL of the mirror of the repository "central" in the settings file $1. As in Maven, an exact match takes
 # precedence over the first pattern.
 mirror_in() {

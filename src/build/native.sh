@@ -17,5 +17,5 @@ ensure_native() {
   fi
   # The released versions, which the upgrade tests start, take their libraries from the JVM build.
   ensure_built
-  run_maven package -DskipTests -Dquick -Pnative "$@"
+  run_maven package -Dmaven.test.skip -Dquick -Pnative "$@"
 }

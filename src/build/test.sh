@@ -13,7 +13,7 @@ run_tests() {
   rm -rf "$root/target/surefire-reports" "$root/target/failsafe-reports"
   case ${1-} in
     --core) run_core_tests "${@:2}" || status=$? ;;
-    --all) run_all_tests "${@:2}" || status=$? ;;
+    --all) run_maven verify -Pall "${@:2}" || status=$? ;;
     --simulator) run_maven test-compile surefire:test@simulator-test -Pall -Dquick "${@:2}" || status=$? ;;
     --native)
       ensure_native || fail "the native build failed; Maven's messages are above."
@@ -32,35 +32,24 @@ run_core_tests() {
     '-Dselected.jvm=${short.jvm} ${test.seeds}' -DexcludedGroups=slow -DforkCount=2 "$@"
 }
 
-run_all_tests() {
-  # The short suite compiles the tests without Error Prone, and Maven would consider those classes up to date.
-  [[ " $*" == *' -Dquick'* ]] || rm -rf "$root/target/test-classes"
-  run_maven verify -Pall "$@"
-}
-
-# The compiler and the formatter each use one core, so they run at the same time.
 run_short_tests() {
-  local format status=0
-  run_maven -q spotless:check "$@" &
-  format=$!
   if [ $# -eq 0 ]; then
-    run_maven process-test-classes -Dspotless.check.skip && run_compiled_tests || status=$?
+    run_maven package -DskipTests -Dquick && run_compiled_tests
   else
-    run_maven verify -Dstart-cache.skip -Dspotless.check.skip "$@" || status=$?
+    run_maven verify -Dquick "$@"
   fi
-  wait "$format" || { status=$?; say "the format check failed; './mvnw spotless:apply' formats the sources."; }
-  return "$status"
 }
 
-# Many tests wait for sockets and disks, so the unit tests run at the same time as the others.
+# Many tests wait for sockets and disks, so two groups of them run at the same time.
 run_compiled_tests() {
   local units status=0
   # The two builds may need the same download.
   local locks=(-Daether.syncContext.named.factory=file-lock -Daether.syncContext.named.nameMapper=file-gav)
-  run_maven "${locks[@]}" surefire:test@default-test &
+  run_maven "${locks[@]}" surefire:test@default-test surefire:test@rest-test &
   units=$!
-  run_maven "${locks[@]}" surefire:test@rest-test surefire:test@simulator-test jar:jar quarkus:build \
-    failsafe:integration-test failsafe:verify || status=$?
+  rm -f "$root/target/quarkus-app/gramme.jvm"
+  ensure_start_cache
+  run_maven "${locks[@]}" surefire:test@simulator-test failsafe:integration-test failsafe:verify || status=$?
   wait "$units" || status=$?
   return "$status"
 }

@@ -8,6 +8,7 @@
 # cache works as well, so the script warns and succeeds if it can't make one.
 #
 # TRAINING_SECONDS is the duration of the load (default: 25). With less, nodes start as fast, but warm up more slowly.
+# With --quick as the third argument, it takes seconds: it makes only APP/gramme.jsa, from a lone node without load.
 set -u
 java_home=$1 app=$2
 # The settings of this machine's own node are not for these two, which must stay alone.
@@ -54,8 +55,8 @@ start() {
   local name=$1 bridge=$2
   shift 2
   "$java_home/bin/java" "${flags[@]}" -jar "$app/quarkus-run.jar" server --node-id "$name" --cluster start-cache \
-    --partitions 16 --replicas 2 --http 127.0.0.1:0 --bridge "127.0.0.1:$bridge" --data "$work/$name" \
-    --cluster-key-file "$work/tls/127.0.0.1/cluster.key" --drain-timeout 100 "$@" >"$work/$name.log" 2>&1 </dev/null &
+    --partitions 16 --http 127.0.0.1:0 --bridge "127.0.0.1:$bridge" --data "$work/$name" \
+    --drain-timeout 100 "$@" >"$work/$name.log" 2>&1 </dev/null &
 }
 
 is_up() {
@@ -81,11 +82,11 @@ client() {
     >"$work/client.log" 2>&1 </dev/null
 }
 
-# Sends each of the rarer requests to both nodes.
+# Sends each of the rarer requests to each node.
 ask_around() {
   local port method path body
   while read -r method path body; do
-    for port in "$first" "$second"; do
+    for port in "$first" ${second:+"$second"}; do
       request "$port" "$method" "$path" "$body" >/dev/null || fail "no answer to $method $path"
     done
   done <<'REQUESTS'
@@ -114,16 +115,43 @@ backup() {
     --to "$work/backup" --url "http://127.0.0.1:$first" >"$work/backup.log" 2>&1 </dev/null
 }
 
+create_buckets() {
+  request "$first" PUT /v1/buckets/b '{"records":true}' >/dev/null || fail "no bucket"
+  request "$first" PUT /v1/buckets/documents '{"conflictPolicy":"merge"}' >/dev/null || fail "no bucket"
+  request "$first" PUT /v1/buckets/strong '{"conflictPolicy":"strong"}' >/dev/null || fail "no bucket"
+}
+
+# Stops the node, which then writes the cache $1.
+finish() {
+  kill "$node"
+  wait "$node"
+  [ -s "$1" ] || fail "the JVM wrote none"
+  # Tells for which JVM it was made. A container's JRE may lack the file, and is told to use the cache anyway.
+  cp "$java_home/release" "$app/gramme.jvm" 2>/dev/null || true
+}
+
 rm -f "$app/gramme.aot" "$app/gramme.jsa" "$app/client.jsa" "$app/gramme.jvm"
 # A cache is of use only to a JVM with the same flags for modules and headers: those that the launcher sets.
 launcher=(-Xmx256m -XX:+UseG1GC -XX:FreqInlineSize=100)
 if [ "$version" -ge 22 ]; then launcher+=(--enable-native-access=ALL-UNNAMED); fi
 if [ "$version" -ge 24 ]; then launcher+=(--sun-misc-unsafe-memory-access=allow); fi
 if [ "$version" -ge 25 ]; then launcher+=(-XX:+UseCompactObjectHeaders); fi
+if [ "${3-}" = --quick ]; then
+  flags=("${launcher[@]}" -XX:TieredStopAtLevel=1 "-XX:ArchiveClassesAtExit=$app/gramme.jsa" "-Xlog:cds*=off")
+  start n1 "$(free_port)" --replicas 1 --dynamodb
+  node=$!
+  await is_up "$node" n1
+  first=$(port_of n1 http) second=''
+  create_buckets
+  ask_around
+  finish "$app/gramme.jsa"
+  exit
+fi
+pair=(--replicas 2 --cluster-key-file "$work/tls/127.0.0.1/cluster.key")
 client tls init "$work/tls" --cluster start-cache --hosts 127.0.0.1 || fail "no certificates"
 flags=("${launcher[@]}" -XX:TieredStopAtLevel=1)
 bridge=$(free_port)
-start n1 "$bridge"
+start n1 "$bridge" "${pair[@]}"
 helper=$!
 if [ "$version" -ge 25 ]; then
   cache=$app/gramme.aot
@@ -137,7 +165,7 @@ else
   flags+=("-XX:ArchiveClassesAtExit=$cache" "-Xlog:cds*=off")
 fi
 second=$(free_port)
-start n2 "$(free_port)" --seeds "127.0.0.1:$bridge" --tls "$work/tls/127.0.0.1" --plain-bridge accept \
+start n2 "$(free_port)" "${pair[@]}" --seeds "127.0.0.1:$bridge" --tls "$work/tls/127.0.0.1" --plain-bridge accept \
   --plain-http-port "$second"
 node=$!
 await is_up "$helper" n1
@@ -148,9 +176,7 @@ first=$(port_of n1 http)
 for key in {1..20}; do request "$first" PUT "/v1/kv/b/$key?w=1" value >/dev/null || fail "no answer to a put"; done
 await join
 await has_joined
-request "$first" PUT /v1/buckets/b '{"records":true}' >/dev/null || fail "no bucket"
-request "$first" PUT /v1/buckets/documents '{"conflictPolicy":"merge"}' >/dev/null || fail "no bucket"
-request "$first" PUT /v1/buckets/strong '{"conflictPolicy":"strong"}' >/dev/null || fail "no bucket"
+create_buckets
 await client get b 1 --url "https://127.0.0.1:$(port_of n2 https)" --ca "$work/tls/ca.crt"
 if [ "$version" -ge 25 ]; then
   # Both nodes get load, because n2 must learn the work of a replica too. The rarer requests come in between: code that
@@ -170,8 +196,4 @@ request "$first" PUT /v1/kv/b/1 new >/dev/null || fail "no answer to a put"
 backup "-XX:ArchiveClassesAtExit=$app/client.jsa" || fail "no second backup"
 # Makes n2 plan a ring.
 request "$second" POST /v1/cluster/weight '{"node":"n2","weight":50}' >/dev/null || fail "no answer to a change"
-kill "$node"
-wait "$node"
-[ -s "$cache" ] || fail "the JVM wrote none"
-# Tells for which JVM it was made. A container's JRE may lack the file, and is told to use the cache anyway.
-cp "$java_home/release" "$app/gramme.jvm" 2>/dev/null || true
+finish "$cache"

@@ -59,6 +59,8 @@ class LauncherTest {
                 Files.copy(script, checkout.resolve(script));
             }
         }
+        Path packages = Files.createDirectories(checkout.resolve("src/main/packages"));
+        script(packages.resolve("start-cache.sh"), "mkdir -p \"$2\" && cp \"$1/release\" \"$2/gramme.jvm\"");
         jdk = fakeJdk("jdk 25", "25.0.1");
         tools = Files.createDirectory(temporary.resolve("tools"));
         script(checkout.resolve("mvnw"), """
@@ -420,8 +422,7 @@ class LauncherTest {
 
         assertThat(mavenArguments())
                 .containsExactlyInAnyOrder(
-                        "-q spotless:check -Dtest=One",
-                        "verify -Dstart-cache.skip -Dspotless.check.skip -Dtest=One",
+                        "verify -Dquick -Dtest=One",
                         "test -Dquick -Dtest=dev/gramme/model/**/*Test,dev/gramme/protocol/**/*Test,SimulationTest"
                                 + " -Dselected.jvm=${short.jvm} ${test.seeds}"
                                 + " -DexcludedGroups=slow -DforkCount=2",
@@ -430,27 +431,37 @@ class LauncherTest {
     }
 
     @Test
-    void the_full_suite_recompiles_the_tests_in_order_to_lint_them() throws Exception {
-        Path classes = Files.createDirectories(checkout.resolve("target/test-classes"));
+    void lint_runs_the_checks_and_fails_with_them() throws Exception {
+        assertEquals(0, gramme("lint").status);
+        assertThat(mavenArguments()).containsExactly("process-test-classes -Pchecks");
 
-        gramme("test", "--all", "-Dquick");
-        assertThat(classes).exists();
-        gramme("test", "--all");
-        assertThat(classes).doesNotExist();
+        write("broken", "");
+        assertEquals(1, gramme("lint").status);
     }
 
     @Test
-    void test_fails_if_only_the_format_is_wrong() throws Exception {
-        script(checkout.resolve("mvnw"), "case \"$*\" in *spotless:check*) exit 1 ;; esac");
+    void a_build_shows_its_steps_and_its_errors_but_nothing_else_of_maven() throws Exception {
+        script(checkout.resolve("mvnw"), """
+            printf '%s\\n' '[INFO] Scanning' '[INFO] Downloaded from central' '[INFO] Compiling 9 files' '[ERROR] a typo'
+            exit 1
+            """);
 
-        Run run = gramme("test");
+        assertThat(gramme("demo").errors)
+                .containsSubsequence("downloading", "compiling", "a typo", "the build failed")
+                .doesNotContain("Scanning");
+    }
 
-        assertEquals(1, run.status);
-        assertTrue(run.errors.contains("./mvnw spotless:apply"), run.errors);
+    @Test
+    void the_demo_makes_a_start_cache_once_for_each_build() throws Exception {
+        assertThat(gramme("demo").errors).contains("making a start cache");
+        assertThat(gramme("demo").errors).isEmpty();
+
+        Files.delete(checkout.resolve("target/quarkus-app/quarkus-run.jar"));
+        assertThat(gramme("demo").errors).contains("making a start cache");
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"process-test-classes", "default-test", "rest-test"})
+    @ValueSource(strings = {"package", "default-test", "simulator-test"})
     void test_fails_if_any_of_its_builds_does(String goal) throws Exception {
         script(checkout.resolve("mvnw"), "case \"$*\" in *" + goal + "*) exit 1 ;; esac");
 
@@ -499,8 +510,8 @@ class LauncherTest {
 
         assertLinesMatch(
                 List.of(
-                        ".* package -DskipTests -Dquick",
-                        "package -DskipTests -Dquick -Pnative",
+                        ".* package -Dmaven.test.skip -Dquick",
+                        "package -Dmaven.test.skip -Dquick -Pnative",
                         ".* failsafe:verify -Pall -Dquick -Dgramme.it.native=true",
                         ".* failsafe:verify -Pall -Dquick -Dgramme.it.native=true"),
                 mavenArguments());
@@ -513,7 +524,7 @@ class LauncherTest {
 
         assertLinesMatch(
                 List.of(
-                        ".* package -DskipTests -Dquick",
+                        ".* package -Dmaven.test.skip -Dquick",
                         "test-compile failsafe:integration-test failsafe:verify -Dquick -Dit.test=TortureIT"
                                 + " -Dgramme.torture.minutes=15"),
                 mavenArguments());

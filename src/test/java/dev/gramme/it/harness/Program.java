@@ -78,6 +78,9 @@ public final class Program {
             if (Runtime.version().feature() >= 22) {
                 flags.add("--enable-native-access=ALL-UNNAMED");
             }
+            if (Runtime.version().feature() >= 25) {
+                flags.add("-XX:+UseCompactObjectHeaders");
+            }
             return flags;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
