@@ -478,6 +478,11 @@ public final class NodeProcess {
         return planes.stream().mapToInt(DataPlane::requestsInFlight).sum();
     }
 
+    /** The same for the loop that handles this key. */
+    public int requestsInFlight(Key key) {
+        return planes.get(loopOf(key)).requestsInFlight();
+    }
+
     public void post(ControlEvent event) {
         post(CONTROL, event);
     }
@@ -614,6 +619,9 @@ public final class NodeProcess {
             requests.recordHandling(event, topologies[loop].epoch());
         }
         requests.recordEffects(event, effects);
+        if (cluster.scenario().has(Feature.TINY_QUEUES) && plane.requestsInFlight() > 1) {
+            cluster.reachableQuorums().queueFilled(this);
+        }
         if (slowReads != null) {
             slowReads.eventEnded();
         }

@@ -89,10 +89,14 @@ final class SlowReads {
     }
 
     private void later(DiskRead read, Runnable step) {
-        // Requests need not succeed while a disk is slow.
-        boolean mayStall = node.disk().isSlow() || read.lane() == ReadLane.BACKGROUND || read.lane() == ReadLane.BULK;
+        boolean isBackground = read.lane() == ReadLane.BACKGROUND || read.lane() == ReadLane.BULK;
+        boolean mayStall = node.disk().isSlow() || isBackground;
         long meanNanos = random.chance(0.03) ? (mayStall ? 150 : 5) * Timeline.MILLI : Timeline.MILLI / 2;
         long hungNanos = Math.max(0, hungUntilNanos - node.cluster().timeline().nowNanos());
-        node.cluster().timeline().after(hungNanos + random.exponential(meanNanos), () -> node.run(process, step));
+        long nanos = hungNanos + random.exponential(meanNanos);
+        if (!isBackground) {
+            node.disk().takes(nanos);
+        }
+        node.cluster().timeline().after(nanos, () -> node.run(process, step));
     }
 }

@@ -83,7 +83,7 @@ final class Hindrances {
     private void observeDisk(SimNode node) {
         SimDisk disk = node.disk();
         int partition = request.partition();
-        addIf(recoveries.mayHaveSlowDisk(node.id()) || disk.isAboutToBreak(), node, Excuse.DISK_SLOW);
+        addIf(disk.lags(), node, Excuse.DISK_SLOW);
         addIf(
                 disk.readErrors().affects(partition)
                         || disk.corruptStates().isAny(partition)
@@ -103,25 +103,21 @@ final class Hindrances {
     private void observeProcess(SimNode node) {
         NodeId id = node.id();
         ClusterView view = node.process().view();
-        addIf(
-                !view.takesRequests(id)
-                        || !view.serves(asked.node())
-                        || (request.isPut() && mayLackFences(id, view.topology())),
-                node,
-                Excuse.NOT_IN_RING);
+        addIf(!view.takesRequests(id) || !view.serves(asked.node()), node, Excuse.NOT_IN_RING);
         if (request.options().strict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
         }
         if (request.isPut()) {
+            addIf(mayLackFences(id, view.topology()), node, Excuse.COPY_INCOMPLETE);
             addIf(recoveries.mayRefuseAfterPause(id), node, Excuse.NODE_RETURNING);
             addIf(
                     Bucket.hasDocuments(request.key()) && !node.buckets().containsKey(Bucket.DOCUMENTS),
                     node,
                     Excuse.CATALOGUE_MISSED);
             Now now = node.now();
-            boolean mayRefuse =
-                    now.trust() == Now.Trust.UNKNOWN || (!now.isConfirmed() && Bucket.hasDocuments(request.key()));
+            boolean mayRefuse = (now.trust() == Now.Trust.UNKNOWN && isAsked(node) && request.needsTime())
+                    || (!now.isConfirmed() && Bucket.hasDocuments(request.key()));
             addIf(mayRefuse && !recoveries.mustBeConfirmed(id), node, Excuse.CLOCK_WITHOUT_WITNESS);
         }
     }

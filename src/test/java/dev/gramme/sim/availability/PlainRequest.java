@@ -1,6 +1,8 @@
 package dev.gramme.sim.availability;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.KeyCommand;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
@@ -9,11 +11,12 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.protocol.coordinator.QuorumRules;
+import dev.gramme.sim.history.Bucket;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A put or a get outside strong buckets, as a node receives it. */
-public record PlainRequest(Key key, int partition, RequestOptions options, boolean isPut) {
+public record PlainRequest(KeyCommand command, int partition) {
     /** So many of these owners must answer, or fallbacks in their places. */
     record Need(int count, List<NodeId> owners) {
         @Override
@@ -26,27 +29,54 @@ public record PlainRequest(Key key, int partition, RequestOptions options, boole
     List<Need> needs(ClusterView view, BucketProperties bucket, Sites sitesOfAsked) {
         List<Need> needs = new ArrayList<>();
         for (Ring ring :
-                isPut ? List.of(view.topology().settled(), view.topology().latest()) : List.of(view.ring())) {
+                isPut() ? List.of(view.topology().settled(), view.topology().latest()) : List.of(view.ring())) {
             List<NodeId> owners = ring.owners(partition);
             if (isLocal()) {
                 needs.add(new Need(sitesOfAsked.majorityOf(owners), sitesOfAsked.near(owners)));
             } else {
-                int count = isPut
-                        ? QuorumRules.ofPut(options, bucket, ring)
-                        : QuorumRules.ofGet(options, bucket, view, partition);
+                int count = isPut()
+                        ? QuorumRules.ofPut(options(), bucket, ring)
+                        : QuorumRules.ofGet(options(), bucket, view, partition);
                 needs.add(new Need(count, owners));
             }
         }
         return needs;
     }
 
+    Key key() {
+        return command.key();
+    }
+
+    RequestOptions options() {
+        return command.options();
+    }
+
+    boolean isPut() {
+        return command instanceof PutCommand;
+    }
+
+    /** Whether a node that does not know the time must refuse the write. */
+    boolean needsTime() {
+        return command instanceof PutCommand put
+                && (Bucket.isLastWriteWins(key())
+                        || put.action().expiresMillis() != 0
+                        || !options().withTtlSeconds(0).equals(options()));
+    }
+
+    /** Whether the write may be a late copy, or rest on an outdated read of a document. */
+    boolean mayBeInvalid() {
+        return command instanceof PutCommand put
+                && (!options().attempt().equals(RequestOptions.DEFAULT.attempt())
+                        || (Bucket.hasDocuments(key()) && !put.seen().isEmpty()));
+    }
+
     boolean isLocal() {
-        return options.quorum() == Quorum.LOCAL;
+        return options().quorum() == Quorum.LOCAL;
     }
 
     @Override
     public String toString() {
-        return "a " + options.quorum().text() + (isPut ? " put of " : " get of ") + key + " (partition " + partition
-                + ", timeout " + options.timeoutMillis() + " ms)";
+        return "a " + options().quorum().text() + (isPut() ? " put of " : " get of ") + key() + " (partition "
+                + partition + ", timeout " + options().timeoutMillis() + " ms)";
     }
 }

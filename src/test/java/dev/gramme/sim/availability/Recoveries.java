@@ -25,7 +25,6 @@ public final class Recoveries {
     private final SimCluster cluster;
     private final Map<NodeId, Long> absentNanos = new HashMap<>();
     private final Map<NodeId, Long> pausedNanos = new HashMap<>();
-    private final Map<NodeId, Long> slowNanos = new HashMap<>();
     private long networkFaultNanos = LONG_AGO;
 
     public Recoveries(SimCluster cluster) {
@@ -42,9 +41,6 @@ public final class Recoveries {
             }
             if (node.isPaused()) {
                 pausedNanos.put(node.id(), now);
-            }
-            if (node.disk().isSlow()) {
-                slowNanos.put(node.id(), now);
             }
         }
         if (!cluster.network().splits().isEmpty()
@@ -91,11 +87,6 @@ public final class Recoveries {
     /** {@code StaleRequestGuard} refuses puts for half a second, from a loop's first event after the pause. */
     boolean mayRefuseAfterPause(NodeId node) {
         return isWithin(pausedNanos.getOrDefault(node, LONG_AGO), 600 * Timeline.MILLI);
-    }
-
-    /** An fsync or a read that began on a slow disk outlasts the fault. */
-    boolean mayHaveSlowDisk(NodeId node) {
-        return isWithin(slowNanos.getOrDefault(node, LONG_AGO), Timeline.SECOND);
     }
 
     /** The failure detector waits longer for each probe if zones are far apart. */

@@ -1,6 +1,7 @@
 package dev.gramme.sim.availability;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
@@ -44,8 +45,10 @@ public final class WatchedRequest {
     private final SortedSet<NodeId> members = new TreeSet<>();
     private final Set<ClusterView> views = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Long> messageIds = new HashSet<>();
+    private final Set<NodeId> crowded = new HashSet<>();
     private long hopMillis;
     private boolean hasDamagedOwner;
+    private boolean wasCalledInvalid;
 
     public WatchedRequest(SimCluster cluster, Recoveries recoveries, NodeProcess asked, PlainRequest request) {
         this.cluster = cluster;
@@ -66,6 +69,7 @@ public final class WatchedRequest {
     public void observe() {
         hopMillis = Math.max(hopMillis, cluster.network().conditions().timelyHopMillis());
         for (SimNode node : hindrances.observe(members)) {
+            observeQueue(node.process());
             ClusterView view = node.process().view();
             if (view.serves(asked.node()) && (request.isPut() || node.process() == asked) && views.add(view)) {
                 String name = request.key().bucket();
@@ -85,6 +89,13 @@ public final class WatchedRequest {
         }
     }
 
+    /** Two requests fill a tiny queue. */
+    public void observeQueue(NodeProcess process) {
+        if (cluster.scenario().has(Feature.TINY_QUEUES) && process.requestsInFlight(request.key()) > 1) {
+            crowded.add(process.node());
+        }
+    }
+
     /** A lost or late message about the key hinders the node that was asked for something. */
     public void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
         if (message instanceof Message.KeyRequest about && about.key().equals(request.key())) {
@@ -92,8 +103,12 @@ public final class WatchedRequest {
             if (!isTimely) {
                 hindrances.add(to, Excuse.MESSAGE_LOST);
             }
-        } else if (!isTimely && message instanceof Message.KeyReply reply && messageIds.contains(reply.id())) {
-            hindrances.add(from, Excuse.MESSAGE_LOST);
+        } else if (message instanceof Message.KeyReply reply && messageIds.contains(reply.id())) {
+            wasCalledInvalid |= reply instanceof Message.CoordinatePutReply(long id, PutOutcome.Failed failed)
+                    && failed.failure().isSameEverywhere();
+            if (!isTimely) {
+                hindrances.add(from, Excuse.MESSAGE_LOST);
+            }
         }
     }
 
@@ -103,8 +118,11 @@ public final class WatchedRequest {
 
     /** Returns why the request may have failed; null if it had to succeed. */
     public @Nullable Excuse excuse() {
-        if (cluster.scenario().has(Feature.TINY_QUEUES)) {
+        if (isCrowded()) {
             return Excuse.OVERLOADED;
+        }
+        if (wasCalledInvalid) {
+            return Excuse.WRITE_REFUSED;
         }
         if (outlastsPauses()) {
             return null;
@@ -124,6 +142,14 @@ public final class WatchedRequest {
             return local;
         }
         return excuseByTime();
+    }
+
+    /** Whether the asked node had a full queue, or each owner that could have coordinated the put. */
+    private boolean isCrowded() {
+        return crowded.contains(asked.node())
+                || (request.isPut()
+                        && !crowded.isEmpty()
+                        && count(owners(), node -> isTrusted(node) && !crowded.contains(node)) == 0);
     }
 
     /** Nodes only pause in turn, the asked one never does, and the deadline is longer than both pauses together. */
@@ -179,6 +205,11 @@ public final class WatchedRequest {
             // This looks like an overload, so the get asks fallbacks only while the budget for hedges lasts.
             return Excuse.OVERLOADED;
         }
+        boolean mayTakeOver = owners().contains(asked.node()) || needsLastResorts;
+        if (request.mayBeInvalid() && mayTakeOver && worst.silentOwners() + worst.refusing() > 0) {
+            // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
+            return Excuse.WRITE_REFUSED;
+        }
         int timeout = request.options().timeoutMillis();
         boolean hasTime = request.isPut()
                 ? worst.putEndsWithin(timeout, count(owners(), this::isTrusted) > 0, needsLastResorts)
@@ -188,7 +219,8 @@ public final class WatchedRequest {
 
     private WorstCase worstCase(boolean needsLastResorts) {
         boolean asksSuspects = needsLastResorts && count(members, node -> counts(node) && !isTrusted(node)) > 0;
-        Predicate<NodeId> isSilent = node -> hindrances.mayBeSilent(node)
+        Predicate<NodeId> isSilent = node -> (hindrances.mayBeSilent(node)
+                        || (request.isPut() && crowded.contains(node)))
                 && !mustBeAvoided(node)
                 && views.stream().anyMatch(view -> asksSuspects ? view.mayAnswer(node) : isPreferred(node, view));
         Collection<NodeId> tried = needsLastResorts && !request.options().strict() ? members : owners();

@@ -66,6 +66,11 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         }
     }
 
+    /** Looks at a tiny queue at once, because it may be empty again a moment later. */
+    public void queueFilled(NodeProcess process) {
+        inFlight.forEach(request -> request.observeQueue(process));
+    }
+
     /** Records an injected failure, so that the requests in flight need not count on this node. */
     public void hinder(NodeId node) {
         inFlight.forEach(request -> request.hinder(node));
@@ -87,8 +92,8 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         }
         boolean isPut = command instanceof PutCommand;
         recoveries.observe();
-        WatchedRequest request = new WatchedRequest(
-                cluster, recoveries, asked, new PlainRequest(key, cluster.partitionOf(key), command.options(), isPut));
+        WatchedRequest request =
+                new WatchedRequest(cluster, recoveries, asked, new PlainRequest(command, cluster.partitionOf(key)));
         inFlight.add(request);
         boolean isOfWorkload = !hasWorkloadEnded;
         Consumer<Object> end = outcome -> {

@@ -30,6 +30,7 @@ import java.util.function.IntPredicate;
  */
 public final class SimDisk {
     private static final long UNSYNCED_ACKNOWLEDGEMENT_NANOS = 50 * Timeline.MICRO;
+    private static final long LAG_NANOS = 40 * Timeline.MILLI;
     private static final long CHECKPOINT_NANOS = 2 * Timeline.SECOND;
 
     private record Appended(List<Mutation> mutations, Runnable durable, Runnable broken) {}
@@ -64,6 +65,7 @@ public final class SimDisk {
     private boolean breaksAtNextFsync;
     private long slowdown = 1;
     private long stalledUntilNanos;
+    private long lagsUntilNanos;
     private int bootId;
     private long bytesPerSecond;
     private long writtenBytes;
@@ -235,8 +237,16 @@ public final class SimDisk {
         breaksAtNextFsync = true;
     }
 
-    public boolean isAboutToBreak() {
-        return breaksAtNextFsync;
+    /** Records that an fsync or a read of a client's key begins which takes this long. */
+    public void takes(long nanos) {
+        if (nanos > LAG_NANOS) {
+            lagsUntilNanos = Math.max(lagsUntilNanos, timeline.nowNanos() + nanos);
+        }
+    }
+
+    /** Whether a slow fsync or read is in progress, or the next fsync fails. */
+    public boolean lags() {
+        return breaksAtNextFsync || timeline.nowNanos() < lagsUntilNanos;
     }
 
     /** Lets no fsync end within this time. */
@@ -345,7 +355,9 @@ public final class SimDisk {
         int covered = unsynced.size();
         long bytes = queuedBytes();
         writtenBytes += bytes;
-        inThisRun(fsyncNanos(random) + (bytes == 0 ? 0 : bytes * Timeline.SECOND / bytesPerSecond), () -> {
+        long nanos = fsyncNanos(random) + (bytes == 0 ? 0 : bytes * Timeline.SECOND / bytesPerSecond);
+        takes(nanos);
+        inThisRun(nanos, () -> {
             List<Appended> batch = new ArrayList<>();
             for (int i = 0; i < covered; i++) {
                 batch.add(unsynced.remove());
