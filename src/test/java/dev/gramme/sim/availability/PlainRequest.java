@@ -66,7 +66,7 @@ public record PlainRequest(KeyCommand command, int partition) {
     /** Whether the write may be a late copy, or rest on an outdated read of a document. */
     boolean mayBeInvalid() {
         return command instanceof PutCommand put
-                && (!options().attempt().equals(RequestOptions.DEFAULT.attempt())
+                && (options().attempt() != null
                         || (Bucket.hasDocuments(key()) && !put.seen().isEmpty()));
     }
 
