@@ -304,7 +304,7 @@ public final class MiniCluster {
     /** Sends the request, and returns the answer if it came within the request's deadline. */
     public ListOutcome list(NodeId at, ListCommand.Page command) {
         long request = send(at, command);
-        pass(command.options().timeoutMillis() + 10);
+        sleep(command.options().timeoutMillis() + 10);
         return lists.get(request);
     }
 
@@ -349,7 +349,7 @@ public final class MiniCluster {
 
     public PutOutcome put(NodeId at, PutCommand command) {
         long request = send(at, command);
-        pass(command.options().timeoutMillis() + 10);
+        sleep(command.options().timeoutMillis() + 10);
         return puts.get(request);
     }
 
@@ -376,13 +376,13 @@ public final class MiniCluster {
     public PutOutcome renew(NodeId at, Key key, GetOutcome.Read read, int ttlSeconds) {
         RequestOptions options = options(0, 0, false, 1_000).withTtlSeconds(ttlSeconds);
         long request = sendRenewal(at, key, read, options);
-        pass(options.timeoutMillis() + 10);
+        sleep(options.timeoutMillis() + 10);
         return puts.get(request);
     }
 
     public GetOutcome get(NodeId at, Key key, RequestOptions options) {
         long request = send(at, new GetCommand(key, options));
-        pass(options.timeoutMillis() + 10);
+        sleep(options.timeoutMillis() + 10);
         return gets.get(request);
     }
 
