@@ -1,4 +1,4 @@
-# ./gramme seeds [--first SEED] [--count NUMBER] [--scenario NAME] [--replay SEED]
+# ./gramme seeds [--first SEED] [--count NUMBER] [--scenario NAME] [--replay SEED] [--branches]
 # shellcheck shell=bash disable=SC2154 # The launcher loads this file, and sets its variables.
 load maven
 
@@ -10,6 +10,12 @@ run_seeds() {
   if [[ " $* " =~ $few ]]; then flags+=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m); fi
   find_java jdk || no_java
   compile_tests
+  if [[ " $* " == *" --branches "* ]]; then
+    local agent
+    agent="$(tr : '\n' <"$root/target/test-libraries" | grep 'org\.jacoco\.agent.*-runtime\.jar$')"
+    flags+=("-javaagent:$agent=output=none,includes=dev.gramme.protocol.*")
+    cd "$root" || exit
+  fi
   exec "$JAVA_HOME/bin/java" "${flags[@]}" \
     -cp "$root/target/test-classes:$root/target/classes:$(cat "$root/target/test-libraries")" dev.gramme.sim.Campaign "$@"
 }

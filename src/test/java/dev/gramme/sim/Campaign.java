@@ -1,6 +1,8 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.branches.BranchMeasurement;
 import dev.gramme.sim.history.Tally;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.LongStream;
@@ -30,6 +32,9 @@ public final class Campaign implements Callable<Integer> {
     @Option(names = "--replay", paramLabel = "SEED", description = "Run only this seed, and print every event.")
     private @Nullable Long replayed;
 
+    @Option(names = "--branches", description = "Report the branches of the protocol that seeds and unit tests take.")
+    private boolean measuresBranches;
+
     @Option(names = "--help", usageHelp = true, description = "Show this help.")
     private boolean help;
 
@@ -41,11 +46,25 @@ public final class Campaign implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws IOException {
         if (count < 1) {
             throw new ParameterException(spec.commandLine(), "--count must be at least 1");
         }
-        List<Simulation.Verdict> verdicts = replayed == null ? runAll() : List.of(replay(replayed));
+        if (!measuresBranches) {
+            return report(replayed == null ? runAll(() -> {}) : List.of(replay(replayed)));
+        }
+        if (replayed != null) {
+            throw new ParameterException(
+                    spec.commandLine(), "--branches needs --first and --count instead of --replay");
+        }
+        BranchMeasurement branches = new BranchMeasurement();
+        int status = report(runAll(branches::seedEnded));
+        boolean testsPass = branches.runUnitTests();
+        branches.report();
+        return testsPass ? status : 1;
+    }
+
+    private static int report(List<Simulation.Verdict> verdicts) {
         Tally tally = new Tally();
         verdicts.forEach(verdict -> tally.add(verdict.tally()));
         System.out.println(tally);
@@ -57,12 +76,16 @@ public final class Campaign implements Callable<Integer> {
         return failed.isEmpty() ? 0 : 1;
     }
 
-    private List<Simulation.Verdict> runAll() {
+    private List<Simulation.Verdict> runAll(Runnable afterEach) {
         List<Runs.Run> runs = LongStream.range(first, first + count)
                 .mapToObj(seed -> new Runs.Run(seed, scenarioOf(seed)))
                 .toList();
         System.out.println("Running " + count + " seeds from " + first);
-        return Runs.onAllCores("seeds", runs, Runs.Run::verdict);
+        return Runs.onAllCores("seeds", runs, run -> {
+            Simulation.Verdict verdict = run.verdict();
+            afterEach.run();
+            return verdict;
+        });
     }
 
     private Simulation.Verdict replay(long seed) {
