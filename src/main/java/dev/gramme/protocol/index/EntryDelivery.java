@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Delivers the pending updates of one data loop to the owners of their entries. An update is done when all owners that
@@ -38,8 +39,13 @@ final class EntryDelivery {
      */
     private static final int READ_AFTER_MILLIS = 200;
 
+    /** See {@link IndexStore#get}. */
+    interface Values {
+        void get(GetCommand command, Consumer<GetOutcome> then, EventContext event);
+    }
+
     private final NodeId self;
-    private final IndexStore store;
+    private final Values values;
     private final DeliveryQueue queue;
     private final EntryRequests requests;
 
@@ -51,9 +57,9 @@ final class EntryDelivery {
     private int inFlight;
     private int reads;
 
-    EntryDelivery(NodeId self, IndexStore store, DeliveryQueue queue, EntryRequests requests) {
+    EntryDelivery(NodeId self, Values values, DeliveryQueue queue, EntryRequests requests) {
         this.self = self;
-        this.store = store;
+        this.values = values;
         this.queue = queue;
         this.requests = requests;
     }
@@ -202,7 +208,7 @@ final class EntryDelivery {
         Key key = Entries.valueOf(entry, ring.partitions());
         BucketProperties bucket = event.cluster().bucket(key.bucket());
         reads++;
-        store.get(
+        values.get(
                 new GetCommand(key, RequestOptions.FROM_MAJORITY),
                 outcome -> {
                     reads--;

@@ -63,7 +63,7 @@ public final class IndexUpkeep implements OutboxConsumer {
         this.budget = budget;
         this.requests = new EntryRequests(pendingRequests);
         this.queue = new DeliveryQueue(outboxStore, IndexUpkeep::isIndexUpdate);
-        this.delivery = new EntryDelivery(self, store, queue, requests);
+        this.delivery = new EntryDelivery(self, store::get, queue, requests);
         this.passes = new Passes(self, loopPartitions, partitions, store, queue, requests);
     }
 

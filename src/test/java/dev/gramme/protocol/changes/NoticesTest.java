@@ -11,6 +11,7 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -30,33 +31,36 @@ import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.pending.PendingRequests;
-import dev.gramme.protocol.dataplane.EmptyOutboxStore;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.outbox.MemoryOutbox;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NoticesTest implements PartialEffects {
     private static final NodeId SELF = FiveNodes.OWNERS.getFirst();
     private static final Shard SHARD = new Shard("b", 5, 0);
 
-    private final ClusterState cluster = FiveNodes.without()
+    private ClusterState cluster = FiveNodes.without()
             .withBuckets(Catalogue.EMPTY.with(
                     BucketProperties.defaults("b", 3).withStream(new ChangeStream(false, 1, SHARD.stream()))));
     private final Set<Integer> incomplete = new HashSet<>();
+    private final MemoryOutbox outbox = new MemoryOutbox();
     private final PendingRequests requests = new PendingRequests();
     private final Notices notices = new Notices(
             SELF,
             new Expiries(SELF),
-            new Flushes(SELF, LoopPartitions.ALL, new EmptyOutboxStore(), incomplete::contains),
-            new EmptyOutboxStore(),
+            new Flushes(SELF, LoopPartitions.ALL, outbox, incomplete::contains),
+            outbox,
             requests);
     private final List<Message> sent = new ArrayList<>();
     private final List<Mutation> drops = new ArrayList<>();
@@ -104,6 +108,79 @@ class NoticesTest implements PartialEffects {
         assertThat(sent).singleElement().isInstanceOf(ShardMessage.Changed.class);
     }
 
+    @Test
+    void a_notice_that_times_out_stays_and_counts_as_lag() {
+        change();
+        notices.tick(atSecond(0));
+        requests.tick(atSecond(4));
+        notices.tick(atSecond(4));
+
+        assertThat(outbox.count()).isOne();
+        assertThat(notices.isBusy()).isFalse();
+        assertThat(notices.lagMillis(4_001)).isEqualTo(4_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_notice_stays_while_the_node_knows_no_publisher_or_no_bucket(boolean knowsBucket) {
+        change();
+        cluster =
+                knowsBucket ? cluster.withView(Views.of(cluster.view().ring(), new TreeMap<>())) : FiveNodes.without();
+        notices.tick(atSecond(0));
+        notices.tick(atSecond(1));
+
+        assertThat(sent).isEmpty();
+        assertThat(outbox.count()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OK, 1", "INCOMPLETE, 0"})
+    void a_flush_is_answered_only_once_earlier_notices_are_published(ReplicaStatus answer, int answers) {
+        change();
+        notices.flush(SELF, new ShardMessage.Flush(1, SHARD, 1), atSecond(0));
+        notices.tick(atSecond(0));
+        long id = ((ShardMessage.Changed) sent.getFirst()).id();
+        change();
+        requests.replied(SHARD.publisher(cluster.view()), new Message.ReplicaPutReply(id, answer), atSecond(0));
+        notices.tick(atSecond(1));
+
+        assertThat(sent).filteredOn(ShardMessage.Flushed.class::isInstance).hasSize(answers);
+    }
+
+    @Test
+    void a_flush_is_incomplete_for_an_older_ring_and_with_an_unreadable_outbox() {
+        notices.flush(SELF, new ShardMessage.Flush(1, SHARD, 0), atSecond(0));
+        change();
+        outbox.isUnreadable = true;
+        notices.flush(SELF, new ShardMessage.Flush(2, SHARD, 1), atSecond(0));
+
+        assertThat(sent).extracting("isComplete").containsExactly(false, false);
+    }
+
+    @Test
+    void a_node_that_has_not_heard_of_the_stream_answers_no_flush() {
+        notices.flush(SELF, new ShardMessage.Flush(1, new Shard("b", 6, 0), 1), atSecond(0));
+
+        assertThat(sent).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_dropped_hint_causes_a_notice_only_if_its_owner_has_departed(boolean hasDeparted) {
+        NodeId owner = (hasDeparted ? FiveNodes.OTHERS : FiveNodes.OWNERS).getLast();
+        Mutation.DropHint drop = new Mutation.DropHint(FiveNodes.PARTITION, Key.of("b", "k"), owner);
+
+        assertThat(notices.entriesForDropped(drop, new WriteId(1), atSecond(0))).hasSize(hasDeparted ? 1 : 0);
+    }
+
+    private void change() {
+        outbox.apply(notices.entriesFor(
+                new Mutation.SetState(FiveNodes.PARTITION, Key.of("b", "k"), documentOf(7)),
+                () -> VersionSet.EMPTY,
+                new WriteId(1),
+                atSecond(0)));
+    }
+
     private static VersionSet documentOf(long actor) {
         Dot dot = new Dot(actor, 1);
         Action change = Change.patch(Bytes.utf8("{\"increment\":{\"/n\":1}}")).asPatch(Bytes.EMPTY);
@@ -130,6 +207,7 @@ class NoticesTest implements PartialEffects {
     @Override
     public WriteId persist(List<Mutation> mutations) {
         drops.addAll(mutations);
+        outbox.apply(mutations);
         return new WriteId(2);
     }
 

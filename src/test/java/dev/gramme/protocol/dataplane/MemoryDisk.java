@@ -47,6 +47,7 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     public boolean hasReserve;
     public boolean isBuildingIndex;
     public boolean broken;
+    public int generation;
 
     public BulkStore bulk = BulkStore.NONE;
     /** How many keys scans have returned. */
@@ -149,6 +150,11 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     @Override
     public boolean isInMemory(int partition, Key key) {
         return !onDisk.contains(key);
+    }
+
+    @Override
+    public int generation(int partition) {
+        return generation;
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.FaultyClient;
 import dev.gramme.protocol.core.LocalClient;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -71,6 +72,7 @@ final class SharedStore {
     /** The background deletes of one node, and what happens when it stops. */
     final class Node implements LocalClient {
         final BackgroundDeletes deletes;
+        final FaultyClient client = new FaultyClient(this);
         private final long actor;
         boolean stopped;
         private boolean paused;
@@ -79,7 +81,7 @@ final class SharedStore {
         Node(String name, long actor) {
             this.actor = actor;
             this.deletes = new BackgroundDeletes(
-                    new NodeId(name), 1, new DeletionSettings(2, 100, 100, 100, 1_000, 3_000), this, OPEN);
+                    new NodeId(name), 1, new DeletionSettings(2, 100, 100, 100, 1_000, 3_000), client, OPEN);
             deletes.start();
         }
 

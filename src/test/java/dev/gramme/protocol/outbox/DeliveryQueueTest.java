@@ -1,20 +1,29 @@
 package dev.gramme.protocol.outbox;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.RecordingEffects;
 import dev.gramme.protocol.core.WriteId;
-import dev.gramme.protocol.dataplane.EmptyOutboxStore;
 import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DeliveryQueueTest {
     private static final Key ENTRY = Key.of("index", "entry");
     private static final EntryState OLD = EntryState.absent(5);
     private static final EntryState NEW = new EntryState(6, true, 0);
 
-    private final DeliveryQueue queue = new DeliveryQueue(new EmptyOutboxStore(), entry -> true);
+    private final MemoryOutbox disk = new MemoryOutbox();
+    private final RecordingEffects out = new RecordingEffects();
+    private final DeliveryQueue queue = new DeliveryQueue(disk, entry -> true);
 
     @Test
     void settling_an_update_that_a_newer_one_has_replaced_violates_an_invariant() {
@@ -39,6 +48,88 @@ class DeliveryQueueTest {
         assertThatIllegalStateException()
                 .isThrownBy(() -> queue.putOff(update, true))
                 .withMessageContaining("pending update");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_update_stays_on_disk_if_its_entry_changes_before_the_drop(boolean isSettledFirst) {
+        PendingUpdate update = handOut(OLD);
+        update.takeUnsent();
+        if (isSettledFirst) {
+            queue.settled(update, OLD);
+        }
+        add(NEW, ReplicaStatus.OK);
+        assertThat(queue.next()).isNull();
+        if (!isSettledFirst) {
+            queue.settled(update, OLD);
+        }
+        queue.dropDelivered(out);
+
+        assertThat(out.written).noneMatch(Mutation.DropPendingUpdate.class::isInstance);
+        assertThat(queue.next().takeUnsent()).isEqualTo(NEW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_repeated_attempt_sends_the_newest_state(boolean hasChanged) {
+        PendingUpdate update = handOut(OLD);
+        update.takeUnsent();
+        if (hasChanged) {
+            add(NEW, ReplicaStatus.OK);
+        }
+        queue.repeat(update, OLD);
+
+        assertThat(queue.next().takeUnsent()).isEqualTo(hasChanged ? NEW : OLD);
+    }
+
+    @Test
+    void the_update_of_a_refused_write_is_delivered_and_an_earlier_write_does_not_displace_it() {
+        DeliveryQueue.Additions slow = queue.additions();
+        slow.add(0, ENTRY, OLD, null);
+        add(NEW, ReplicaStatus.OVERLOADED);
+        slow.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
+
+        assertThat(queue.next().takeUnsent()).isEqualTo(NEW);
+    }
+
+    @Test
+    void an_update_that_was_put_off_is_reported_as_undelivered_and_found_again() {
+        List<Boolean> results = new ArrayList<>();
+        add(NEW, ReplicaStatus.OK);
+        queue.additions().add(0, ENTRY, NEW, results::add);
+        queue.putOff(queue.next(), true);
+
+        assertThat(results).containsExactly(false);
+        assertThat(queue.scans().tryBegin(0)).isTrue();
+        queue.found(0, ENTRY, null);
+        assertThat(queue.next().takeUnsent()).isEqualTo(NEW);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_new_state_is_dated_after_one_that_was_put_off_if_that_can_be_read(boolean isReadable) {
+        add(NEW, ReplicaStatus.OK);
+        queue.putOff(queue.next(), false);
+        disk.isUnreadable = !isReadable;
+
+        assertThat(handOut(OLD).takeUnsent()).isEqualTo(isReadable ? OLD.after(NEW.time()) : OLD);
+    }
+
+    @Test
+    void an_update_without_room_in_memory_is_stored_and_scanned_for() {
+        queue.additions().add(0, Key.of("index", "large"), NEW.withProjection(Bytes.of(new byte[4 << 20])), null);
+        add(NEW, ReplicaStatus.OK);
+
+        assertThat(disk.read(0, ENTRY)).isEqualTo(NEW.toVersionSet());
+        assertThat(queue.scans().tryBegin(0)).isTrue();
+    }
+
+    private void add(EntryState state, ReplicaStatus status) {
+        DeliveryQueue.Additions additions = queue.additions();
+        additions.add(0, ENTRY, state, null);
+        additions.persist(out);
+        disk.apply(out.written);
+        out.endWrites(status, null);
     }
 
     private PendingUpdate handOut(EntryState state) {

@@ -8,8 +8,10 @@ import static dev.gramme.protocol.tombstone.PurgeFixture.KEY;
 import static dev.gramme.protocol.tombstone.PurgeFixture.P;
 import static dev.gramme.protocol.tombstone.PurgeFixture.RING;
 import static dev.gramme.protocol.tombstone.PurgeFixture.nonOwner;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Views;
@@ -22,6 +24,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The steps of one round. */
 class PurgeRoundTest {
@@ -68,5 +74,70 @@ class PurgeRoundTest {
         PurgeReply.Done committed = new PurgeReply.Done(1, ReplicaStatus.OK, fence, true);
         OWNERS.forEach(owner -> round.replied(owner, committed));
         assertEquals(PurgeRound.Step.COMMITTED, round.step());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void a_key_that_any_owner_does_not_confirm_stays(int dissenter) {
+        List<KeyDigest> keys = List.of(new KeyDigest(KEY, 3), new KeyDigest(Key.of("b", "other"), 4));
+        PurgeRound round = new PurgeRound(1, P, Views.of(RING, new TreeMap<>()), keys, 0, false, PurgeFence.NONE, null);
+        OWNERS.forEach(owner ->
+                round.replied(owner, confirming(owner.equals(OWNERS.get(dissenter)) ? List.of(1) : List.of(0, 1))));
+        OWNERS.forEach(owner -> round.replied(owner, promise(round)));
+
+        assertThat(requestsOf(round)).extracting("keys").containsOnly(keys.subList(1, 2));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"OK", "INCOMPLETE", "NOT_OWNER"})
+    void an_owner_that_confirms_nothing_ends_the_round(ReplicaStatus status) {
+        PurgeRound round = round(RING);
+        round.replied(A, confirming(List.of(0)));
+        round.replied(B, new PurgeReply.Keys(1, status, PurgeFence.NONE, PurgeFence.NONE, 1, List.of()));
+        round.replied(C, confirming(List.of(0)));
+
+        assertEquals(PurgeRound.Step.GIVEN_UP, round.step());
+    }
+
+    @Test
+    void a_promise_is_requested_above_all_fences_with_the_last_purge_and_the_run_that_confirmed_first() {
+        PurgeRound round = round(RING);
+        PurgeFence highest = PurgeFence.NONE.next(60_000, 0);
+        round.replied(A, new PurgeReply.Keys(1, ReplicaStatus.OK, highest, PurgeFence.of(5), 1, List.of(0)));
+        round.replied(A, new PurgeReply.Keys(1, ReplicaStatus.OK, PurgeFence.NONE, PurgeFence.NONE, 2, List.of(0)));
+        List.of(B, C).forEach(owner -> round.replied(owner, confirming(List.of(0))));
+
+        assertThat(round.fence().isNewerThan(highest)).isTrue();
+        assertThat(requestsOf(round))
+                .containsOnly(new PurgeRequest.Raise(1, P, RING.hash(), round.fence(), PurgeFence.of(5), 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OK, 0, COMMITTING", "OK, 1, GIVEN_UP", "NOT_OWNER, 0, GIVEN_UP"})
+    void a_purge_needs_the_promise_of_a_member_that_is_no_owner(ReplicaStatus status, int lead, PurgeRound.Step next) {
+        PurgeRound round = round(FOUR_MEMBERS);
+        FOUR_MEMBERS.memberIds().forEach(member -> round.replied(member, confirming(List.of(0))));
+        FOUR_MEMBERS.owners(P).forEach(owner -> round.replied(owner, promise(round)));
+        assertEquals(PurgeRound.Step.OTHERS_PROMISING, round.step());
+
+        round.replied(
+                nonOwner(),
+                new PurgeReply.Done(1, status, PurgeFence.of(round.fence().value() + lead), false));
+        round.replied(nonOwner(), promise(round));
+        assertEquals(next, round.step());
+    }
+
+    private static PurgeReply confirming(List<Integer> keys) {
+        return new PurgeReply.Keys(1, ReplicaStatus.OK, PurgeFence.NONE, PurgeFence.NONE, 1, keys);
+    }
+
+    private static PurgeReply promise(PurgeRound round) {
+        return new PurgeReply.Done(1, ReplicaStatus.OK, round.fence(), false);
+    }
+
+    private static List<PurgeRequest> requestsOf(PurgeRound round) {
+        List<PurgeRequest> requests = new ArrayList<>();
+        round.send((member, request) -> requests.add(request));
+        return requests;
     }
 }

@@ -32,6 +32,9 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
 
     boolean holds;
     boolean keepsHints;
+    boolean isIncomplete;
+    boolean canMarkIncomplete = true;
+    boolean isPurgeable = true;
     boolean writable = true;
     boolean hasJustWritten;
     boolean hasOlderRequests;
@@ -96,7 +99,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
 
     @Override
     public boolean isIncomplete(int partition) {
-        return false;
+        return isIncomplete;
     }
 
     @Override
@@ -119,13 +122,13 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
 
     @Override
     public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
-        return true;
+        return isPurgeable;
     }
 
     @Override
     public boolean prepareQuarantine(int partition) {
         timesMarkedIncomplete++;
-        return true;
+        return canMarkIncomplete;
     }
 
     @Override

@@ -2,6 +2,8 @@ package dev.gramme.protocol.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
@@ -12,11 +14,13 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -70,6 +74,36 @@ class SweepTest {
         }
         assertThat(overdue).hasSize(40);
         assertThat(reads).hasValue(1);
+    }
+
+    @Test
+    void a_lock_found_after_a_restart_stays_watched_while_its_key_is_unreadable() {
+        Key key = Key.of("bank", "ann");
+        Dot dot = new Dot(7, 1);
+        AtomicInteger reads = new AtomicInteger();
+        Sweep sweep = new Sweep((partition, read) -> {
+            if (reads.incrementAndGet() == 1) {
+                throw new StoreBrokenException("broken by the test");
+            }
+            return Register.proposed(
+                    Ballot.NONE,
+                    new Version(dot, 1, Content.delete()),
+                    Bytes.EMPTY,
+                    new KeyLock(RECORD.name(), dot, dot),
+                    Bytes.EMPTY);
+        });
+        sweep.found(
+                0,
+                new Key(
+                        Catalogue.TRANSACTIONS,
+                        FieldCodec.writeKey(new ByteWriter(64), key).toBytes()),
+                at(0));
+        List<Key> overdue = new ArrayList<>();
+
+        sweep.tick(at(2_000), (found, lock) -> overdue.add(found));
+        assertThat(sweep.mayKnowDecision()).isTrue();
+        sweep.tick(at(3_000), (found, lock) -> overdue.add(found));
+        assertThat(overdue).containsExactly(key);
     }
 
     private static EventContext at(long millis) {

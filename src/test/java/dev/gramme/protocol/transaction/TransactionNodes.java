@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.ByteBudget;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyCommand;
@@ -37,6 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,11 @@ final class TransactionNodes {
     final List<MetricEvent> events = new ArrayList<>();
     ToLongFunction<PutCommand> delayMillis = command -> ROUND_MILLIS;
     Predicate<PutCommand> fails = command -> false;
+    Predicate<Key> isUnreadable = key -> false;
+
+    /** Answers the commands that are not lost. A test can refuse them here, or apply them and report otherwise. */
+    Function<PutCommand, PutOutcome> proposer = this::apply;
+
     ClusterView view = FiveNodes.without().view();
     long shownBytes;
     boolean losesHeartbeats;
@@ -146,7 +153,8 @@ final class TransactionNodes {
             boolean isLost = millis > timeout || fails.test(command);
             after(
                     Math.min(millis, timeout),
-                    now -> then.accept(isLost ? new PutOutcome.Indeterminate(1, 2, "lost") : apply(command), now));
+                    now -> then.accept(
+                            isLost ? new PutOutcome.Indeterminate(1, 2, "lost") : proposer.apply(command), now));
         }
 
         @Override
@@ -184,7 +192,13 @@ final class TransactionNodes {
 
         @Override
         public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
-            after(ROUND_MILLIS, now -> then.accept(((PutOutcome.Written) apply(command)).asRead(), now));
+            after(
+                    ROUND_MILLIS,
+                    now -> then.accept(
+                            isUnreadable.test(command.key())
+                                    ? new GetOutcome.Failed(Failure.UNAVAILABLE, "no majority")
+                                    : ((PutOutcome.Written) apply(command)).asRead(),
+                            now));
         }
 
         @Override

@@ -67,8 +67,11 @@ class TransactionSafetyTest {
         begin();
         nodes.pass(100);
         nodes.crash(1);
-        nodes.fails = command -> TransactionRecord.isAt(command.key());
+        nodes.fails = command -> false;
+        nodes.isUnreadable = TransactionRecord::isAt;
         nodes.pass(10_000);
+        assertThat(nodes.unfinished()).containsAll(KEYS);
+        nodes.isUnreadable = key -> false;
 
         assertWrittenInTheEnd();
     }

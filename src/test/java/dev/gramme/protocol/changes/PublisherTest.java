@@ -1,0 +1,126 @@
+package dev.gramme.protocol.changes;
+
+import static dev.gramme.protocol.changes.StreamNode.SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.ByteBudget;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.protocol.core.FaultyClient;
+import dev.gramme.protocol.core.UnsentChanges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PublisherTest {
+    private final StreamNode history = new StreamNode(true);
+
+    @Test
+    void a_history_shows_each_change_once_whichever_request_fails() {
+        FaultyClient.atEachRequest(() -> new StreamNode(true), node -> node.client, node -> {
+            publish(node, node.write("a", "a1"), node.write("b", "b1"));
+            publish(node, node.write("a", "a2"));
+            node.restart();
+            publish(node, node.write("a", "a3"));
+
+            assertThat(node.readAll())
+                    .containsExactlyInAnyOrder("a1", "b1", "a2", "a3")
+                    .containsSubsequence("a1", "a2", "a3");
+        });
+    }
+
+    @Test
+    void a_stream_of_keys_shows_each_key_whichever_request_fails() {
+        FaultyClient.atEachRequest(() -> new StreamNode(false), node -> node.client, node -> {
+            publish(node, node.write("a", "a1"), node.write("b", "b1"));
+            publish(node, node.write("c", "c1"));
+
+            assertThat(node.readAll()).containsOnly("a1", "b1", "c1");
+        });
+    }
+
+    @Test
+    void a_lost_page_is_not_skipped_silently_whichever_request_fails() {
+        FaultyClient.atEachRequest(() -> new StreamNode(true), node -> node.client, node -> {
+            publish(node, node.write("a", "a1"));
+            VersionSet head = node.keys.states.get(SHARD.head());
+            publish(node, node.write("a", "a2"));
+            node.keys.states.put(SHARD.head(), head);
+            node.view = FiveNodes.without(FiveNodes.OTHERS.getLast()).view();
+            publish(node, node.write("a", "a3"));
+
+            assertThat(node.read(Position.first(SHARD))).isNotInstanceOf(ChangesOutcome.Found.class);
+        });
+    }
+
+    @Test
+    void a_publisher_that_a_rival_has_overtaken_does_not_repeat_its_changes() {
+        publish(history, history.write("a", "a1"));
+        ChangeStreams first = history.streams;
+        history.restart();
+        history.client.fails = command -> command.key().equals(SHARD.page(2)) && command instanceof PutCommand;
+        assertThat(history.announce(history.write("a", "a2"))).isFalse();
+
+        history.client.fails = command -> false;
+        history.streams = first;
+        assertThat(history.announce(history.write("a", "a3"))).isTrue();
+        assertThat(history.readAll()).containsExactly("a1", "a2", "a3");
+    }
+
+    @Test
+    void a_notice_is_confirmed_only_when_the_last_of_several_pages_has_its_changes() {
+        List<String> values = Stream.of("1", "2", "3", "4")
+                .map(digit -> digit.repeat(300_000))
+                .toList();
+        values.forEach(value -> history.write("a", value));
+        history.client.fails = command -> command.key().equals(SHARD.page(2));
+        assertThat(history.announce(Key.of("b", "a"))).isFalse();
+
+        history.client.fails = command -> false;
+        publish(history, Key.of("b", "a"));
+        assertThat(history.readAll()).map(value -> value.charAt(0)).containsExactly('1', '2', '3', '4');
+    }
+
+    @Test
+    void a_publisher_leaves_the_changes_of_the_next_stream_alone() {
+        history.keys.after(1, now -> {
+            history.keys.buckets =
+                    Catalogue.EMPTY.with(BucketProperties.defaults("b", 3).withStream(history.stream.begunAt(6)));
+            history.write("a", "a2");
+        });
+
+        assertThat(history.announce(history.write("a", "a1"))).isFalse();
+        assertThat(history.announce(Key.of("b", "a"))).isFalse();
+        assertThat(history.keys.states.values()).anyMatch(UnsentChanges::areIn);
+    }
+
+    @Test
+    void a_shard_counts_as_closed_only_with_its_last_page_whichever_request_fails() {
+        FaultyClient.atEachRequest(() -> new StreamNode(true), node -> node.client, node -> {
+            Publisher publisher = new Publisher(
+                    SHARD,
+                    true,
+                    new StreamClient(node, node.client, "closer"),
+                    new PageReservation(new ByteBudget(1 << 30)));
+            List<Boolean> answers = new ArrayList<>();
+            for (int i = 0; i < 2 && !answers.contains(true); i++) {
+                publisher.close(answers::add);
+                node.keys.pass(200);
+            }
+            publish(node, node.write("a", "too late"));
+
+            assertThat(answers).endsWith(true);
+            assertThat(node.readAll()).isEmpty();
+        });
+    }
+
+    private static void publish(StreamNode node, Key... changed) {
+        assertThat(node.announce(changed) || node.announce(changed)).isTrue();
+        assertThat(node.keys.states.values()).noneMatch(UnsentChanges::areIn);
+    }
+}

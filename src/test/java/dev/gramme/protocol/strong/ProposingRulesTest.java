@@ -1,0 +1,374 @@
+package dev.gramme.protocol.strong;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyCommand;
+import dev.gramme.model.request.Preconditions;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Sites;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.MemoryDisk;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of {@code strong.model} for proposers, and what clients hear when a {@link Round} fails. */
+class ProposingRulesTest {
+    private final ScriptedOwners owners = new ScriptedOwners();
+    private final MiniCluster nodes = owners.nodes;
+    private final MemoryDisk disk = owners.firstDisk;
+    private final Ballot rival = new Ballot(HybridLogicalClock.firstOf(nodes.wallMillis() + 30_000), 7, 0);
+    private long lastId;
+
+    enum Interruption {
+        NONE,
+        NEW_ACTOR,
+        PROMISE_TO_RIVAL,
+        END_OF_LEASE
+    }
+
+    enum Handicap {
+        INCOMPLETE,
+        LOST,
+        FULL,
+        UNREADABLE,
+        UNCONFIRMED_RING
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void only_an_undisturbed_proposer_skips_the_prepare(Interruption interruption) {
+        propose();
+        owners.votes(owners.second);
+        switch (interruption) {
+            case NONE -> {}
+            case NEW_ACTOR -> disk.renewActor();
+            case PROMISE_TO_RIVAL -> promiseToRival(owners.first);
+            case END_OF_LEASE -> nodes.sleep(ChangeStream.LEASE_MILLIS);
+        }
+        begin();
+
+        assertThat(owners.last(VoteRequest.class))
+                .isInstanceOf(interruption == Interruption.NONE ? VoteRequest.Accept.class : VoteRequest.Prepare.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_owner_whose_own_vote_cannot_count_asks_nobody(Handicap handicap) {
+        switch (handicap) {
+            case INCOMPLETE -> disk.losses.markIncomplete(owners.partition);
+            case LOST -> losePartition();
+            case FULL -> nodes.fillUpToReserve(owners.first);
+            case UNREADABLE -> disk.broken = true;
+            case UNCONFIRMED_RING ->
+                nodes.setView(
+                        owners.first,
+                        new ClusterView(
+                                nodes.view().topology(),
+                                nodes.view().liveness(),
+                                new TreeSet<>(),
+                                new TreeMap<>(),
+                                new TreeMap<>(),
+                                false,
+                                Sites.ONE));
+        }
+        begin();
+
+        assertThat(owners.sent(VoteRequest.class)).isEmpty();
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Failed.class);
+    }
+
+    @Test
+    void a_gaining_owner_neither_proposes_nor_looks() {
+        owners.ring.setPhaseOfAll(Phase.READY, true);
+        forward(owners.joiner, put());
+        forward(owners.joiner, new GetCommand(owners.key, RequestOptions.DEFAULT));
+
+        assertThat(owners.sent(VoteRequest.class)).isEmpty();
+        assertThat(outcomes()).hasSize(2).hasOnlyElementsOfType(PutOutcome.Failed.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_write_builds_on_the_highest_ballot_among_the_promises(boolean isOwnHigher) {
+        VersionSet latest = ScriptedOwners.accepted(new Ballot(2, 7, 1), "new");
+        owners.store(isOwnHigher ? owners.first : owners.second, latest);
+        owners.store(isOwnHigher ? owners.second : owners.first, ScriptedOwners.accepted(new Ballot(1, 7, 1), "old"));
+        forward(
+                owners.first,
+                put().withMode(Preconditions.replacing(latest.latestValue().dot())));
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Written.class);
+    }
+
+    @Test
+    void a_late_promise_does_not_count_as_an_acceptance() {
+        propose();
+        nodes.deliver(owners.third, owners.first, owners.last(Vote.class));
+
+        assertThat(outcomes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nothing_is_decided_without_the_own_vote_on_disk(boolean isRefused) {
+        begin();
+        nodes.stuckDisk = owners.first::equals;
+        nodes.refusingDisk = node -> isRefused && node.equals(owners.first);
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+        owners.votes(owners.third);
+
+        assertThat(owners.sent(VoteRequest.Accept.class)).isNotEmpty();
+        assertThat(outcomes()).isEmpty();
+    }
+
+    @Test
+    void a_proposer_whose_actor_changes_begins_again_and_writes_once() {
+        propose();
+        Dot proposed = nodes.held(owners.first, owners.key).latestValue().dot();
+        disk.renewActor();
+        owners.votes(owners.second);
+        assertThat(outcomes()).isEmpty();
+
+        nodes.pass(10);
+        assertThat(owners.last(VoteRequest.Prepare.class).ballot().actor()).isEqualTo(disk.actor);
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+        assertThat(outcomes()).singleElement().extracting("dot").isEqualTo(proposed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_proposer_that_is_outbid_prepares_above_its_rival(boolean byOwnPromise) {
+        begin();
+        VoteRequest prepare = owners.last(VoteRequest.class);
+        promiseToRival(byOwnPromise ? owners.first : owners.second);
+        owners.votes(owners.second);
+        nodes.pass(50);
+
+        assertThat(owners.sent(VoteRequest.Accept.class)).isEmpty();
+        assertThat(owners.last(VoteRequest.Prepare.class))
+                .isNotEqualTo(prepare)
+                .matches(next -> next.ballot().isAbove(rival));
+    }
+
+    @Test
+    void a_proposer_that_cannot_accept_its_proposal_does_not_send_it() {
+        begin();
+        disk.writable = false;
+        owners.votes(owners.second);
+
+        assertThat(owners.sent(VoteRequest.Accept.class)).isEmpty();
+        assertThat(outcomes()).singleElement().extracting("failure").isEqualTo(Failure.STORAGE_FULL);
+    }
+
+    @Test
+    void a_proposer_that_cannot_read_its_state_again_leaves_the_outcome_unknown() {
+        propose();
+        owners.abstains(owners.second, ReplicaStatus.OVERLOADED);
+        owners.abstains(owners.third, ReplicaStatus.OVERLOADED);
+        disk.broken = true;
+        nodes.pass(50);
+
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Indeterminate.class);
+    }
+
+    @Test
+    void a_partition_that_is_lost_during_the_prepare_takes_no_write() {
+        begin();
+        losePartition();
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+
+        assertThat(nodes.held(owners.first, owners.key).values()).isEmpty();
+        assertThat(outcomes()).singleElement().isNotInstanceOf(PutOutcome.Written.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_write_that_times_out_has_failed_only_if_it_was_never_proposed(boolean isProposed) {
+        begin();
+        if (isProposed) {
+            owners.votes(owners.second);
+        }
+        nodes.pass(1_010);
+
+        assertThat(outcomes())
+                .hasExactlyElementsOfTypes(isProposed ? PutOutcome.Indeterminate.class : PutOutcome.Failed.class);
+    }
+
+    @Test
+    void a_write_whose_deadline_passes_in_a_pause_is_not_proposed() {
+        begin();
+        nodes.pause(1_010);
+        owners.votes(owners.second);
+
+        assertThat(owners.sent(VoteRequest.Accept.class)).isEmpty();
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Failed.class);
+    }
+
+    @Test
+    void a_write_that_times_out_does_not_pass_its_outcome_to_the_next() {
+        forward(owners.first, put().withTimeoutMillis(50));
+        forward(owners.first, put().withMode(Preconditions.replacing(null)));
+        owners.votes(owners.second);
+        nodes.pass(300);
+        owners.votes(owners.second);
+
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Indeterminate.class, PutOutcome.Failed.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STORAGE_FULL, STORAGE_FULL", "INCOMPLETE, UNAVAILABLE", "STORAGE_BROKEN, UNAVAILABLE"})
+    void a_write_fails_before_its_deadline_if_the_others_keep_abstaining(ReplicaStatus why, Failure failure) {
+        begin();
+        keepAbstaining(why);
+
+        assertThat(outcomes()).singleElement().extracting("failure").isEqualTo(failure);
+    }
+
+    @Test
+    void a_proposal_that_only_its_proposer_has_accepted_is_indeterminate() {
+        propose();
+        keepAbstaining(ReplicaStatus.STORAGE_FULL);
+
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Indeterminate.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_proposer_that_resigns_says_whether_it_has_proposed(boolean hasProposed) {
+        nodes.stuckDisk = node -> !hasProposed && node.equals(owners.first);
+        nodes.deliver(
+                owners.third,
+                owners.first,
+                new Message.CoordinatePut(1, put(), PurgeFence.NONE, 0, nodes.wallMillis() + 500));
+        nodes.stuckDisk = owners.first::equals;
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+        owners.votes(owners.third);
+        nodes.pass(400);
+
+        assertThat(owners.sent(Message.Declined.class)).containsExactly(new Message.Declined(1, true, hasProposed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_proposer_that_is_outbid_after_its_offer_has_ended_says_whether_it_has_proposed(boolean hasProposed) {
+        nodes.deliver(
+                owners.third,
+                owners.first,
+                new Message.CoordinatePut(1, put(), PurgeFence.NONE, 0, nodes.wallMillis() + 20));
+        if (hasProposed) {
+            owners.votes(owners.second);
+        }
+        nodes.pass(30);
+        promiseToRival(owners.second);
+        owners.votes(owners.second);
+        nodes.pass(100);
+
+        assertThat(owners.sent(Message.Declined.class)).containsExactly(new Message.Declined(1, false, hasProposed));
+    }
+
+    @Test
+    void a_node_is_not_prepared_while_a_round_asks_the_old_owners_alone() {
+        propose();
+        nodes.reports.clear();
+        owners.announceChange(owners.first);
+        nodes.pass(20);
+        assertThat(nodes.reports(owners.first, DataEffect.CaughtUp.class)).isEmpty();
+
+        owners.votes(owners.second);
+        nodes.pass(20);
+        assertThat(nodes.reports(owners.first, DataEffect.CaughtUp.class)).isNotEmpty();
+    }
+
+    @Test
+    void a_restore_that_a_purge_overtakes_writes_nothing() {
+        Action restore =
+                new Action.Restore(ScriptedOwners.accepted(new Ballot(1, 7, 1), "deleted"), PurgeFence.NONE, false);
+        forward(
+                owners.first,
+                new PutCommand(owners.key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT)
+                        .withMode(Preconditions.NONE));
+        disk.apply(new Mutation.Purge(owners.partition, PurgeFence.of(9), List.of()));
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+
+        assertThat(nodes.held(owners.first, owners.key).values()).isEmpty();
+        assertThat(outcomes()).singleElement().isNotInstanceOf(PutOutcome.Written.class);
+    }
+
+    private void keepAbstaining(ReplicaStatus why) {
+        for (int i = 0; i < 12; i++) {
+            owners.abstains(owners.second, why);
+            owners.abstains(owners.third, ReplicaStatus.STORAGE_FULL);
+            nodes.pass(50);
+        }
+    }
+
+    private void losePartition() {
+        disk.losses.setDamaged(owners.partition, IncompletePartitions.NONE, true);
+    }
+
+    private void promiseToRival(NodeId node) {
+        owners.store(node, Register.promising(nodes.held(node, owners.key), rival));
+    }
+
+    private PutCommand put() {
+        return nodes.command(owners.key, CausalContext.EMPTY, "v")
+                .withMode(Preconditions.NONE)
+                .withTimeoutMillis(1_000);
+    }
+
+    private void forward(NodeId to, KeyCommand command) {
+        nodes.deliver(owners.third, to, new Message.CoordinatePut(++lastId, command, PurgeFence.NONE, 0));
+    }
+
+    private void begin() {
+        forward(owners.first, put());
+    }
+
+    /** Begins a write, and lets it get as far as its Accept. */
+    private void propose() {
+        begin();
+        owners.votes(owners.second);
+    }
+
+    private List<PutOutcome> outcomes() {
+        return owners.sent(Message.CoordinatePutReply.class).stream()
+                .map(Message.CoordinatePutReply::outcome)
+                .toList();
+    }
+}

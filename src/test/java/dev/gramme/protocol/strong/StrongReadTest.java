@@ -1,0 +1,174 @@
+package dev.gramme.protocol.strong;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a read may answer without a round. */
+class StrongReadTest {
+    private static final VersionSet OLD = ScriptedOwners.accepted(new Ballot(1, 7, 1), "old");
+    private static final VersionSet NEW = ScriptedOwners.accepted(new Ballot(2, 7, 1), "new");
+
+    private final ScriptedOwners owners = new ScriptedOwners();
+    private final MiniCluster nodes = owners.nodes;
+
+    @BeforeEach
+    void storeValue() {
+        nodes.owners(owners.key).forEach(owner -> owners.store(owner, OLD));
+    }
+
+    @Test
+    void one_agreeing_owner_makes_up_for_one_that_abstains() {
+        read();
+        owners.abstains(lastAsked(), ReplicaStatus.INCOMPLETE);
+        assertThat(nodes.gets).isEmpty();
+
+        owners.votes(lastAsked());
+        assertFound("old");
+        assertThat(owners.sent(VoteRequest.Prepare.class)).isEmpty();
+    }
+
+    @Test
+    void an_owner_that_has_missed_a_write_reads_it_in_a_round() {
+        owners.store(owners.second, NEW);
+        owners.store(owners.third, NEW);
+        read();
+        owners.votes(lastAsked());
+        owners.votes(lastAsked());
+
+        assertFoundInRound("new");
+    }
+
+    @Test
+    void a_value_that_only_the_reader_has_is_decided_before_it_is_returned() {
+        owners.store(owners.first, NEW);
+        read();
+        owners.votes(lastAsked());
+        owners.votes(lastAsked());
+
+        assertFoundInRound("new");
+    }
+
+    @Test
+    void equal_states_with_a_higher_promise_are_not_decided() {
+        nodes.owners(owners.key).forEach(owner -> owners.store(owner, Register.promising(OLD, new Ballot(3, 7, 0))));
+        read();
+
+        assertFoundInRound("old");
+    }
+
+    @Test
+    void a_reader_whose_actor_changes_no_longer_trusts_its_state() {
+        read();
+        owners.firstDisk.renewActor();
+        owners.votes(lastAsked());
+
+        assertFoundInRound("old");
+    }
+
+    @Test
+    void an_owner_that_cannot_be_reached_does_not_agree() {
+        nodes.refused = flight -> flight.message() instanceof VoteRequest.Look;
+        read();
+
+        assertFoundInRound("old");
+    }
+
+    @Test
+    void an_owner_that_goes_down_does_not_agree() {
+        read();
+        nodes.publish(lastAsked(), Liveness.DOWN);
+        assertThat(nodes.gets).isEmpty();
+
+        owners.votes(lastAsked());
+        assertFound("old");
+    }
+
+    @Test
+    void silent_owners_do_not_agree() {
+        read();
+        nodes.pass(1_010);
+
+        assertThat(nodes.gets.values()).hasExactlyElementsOfTypes(GetOutcome.Failed.class);
+    }
+
+    @Test
+    void an_equal_state_of_an_incomplete_owner_does_not_count() {
+        read();
+        long id = owners.last(VoteRequest.class).id();
+        nodes.deliver(
+                lastAsked(),
+                owners.first,
+                new Vote(id, ReplicaStatus.INCOMPLETE, true, Ballot.NONE, true, VersionSet.EMPTY));
+
+        assertThat(nodes.gets).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_own_state_counts_only_once_it_is_durable(boolean isRefused) {
+        nodes.stuckDisk = owners.first::equals;
+        nodes.refusingDisk = node -> isRefused && node.equals(owners.first);
+        nodes.deliver(owners.second, owners.first, new VoteRequest.Accept(1, owners.key, nodes.ring.version(), NEW));
+        owners.store(owners.second, NEW);
+        owners.store(owners.third, NEW);
+        read();
+        nodes.deliver(owners.first, owners.second, owners.last(VoteRequest.Look.class));
+        nodes.deliver(owners.second, owners.first, owners.last(Vote.class));
+        nodes.deliver(owners.third, owners.first, owners.last(Vote.class));
+
+        assertThat(nodes.gets).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_owner_that_may_have_lost_data_does_not_look(boolean isCertain) {
+        if (isCertain) {
+            owners.firstDisk.losses.setDamaged(owners.partition, IncompletePartitions.NONE, true);
+        } else {
+            owners.firstDisk.losses.markIncomplete(owners.partition);
+        }
+        read();
+
+        assertThat(owners.sent(VoteRequest.class)).isEmpty();
+        assertThat(nodes.gets.values()).noneMatch(GetOutcome.Read.class::isInstance);
+    }
+
+    private void read() {
+        nodes.send(owners.first, new GetCommand(owners.key, RequestOptions.DEFAULT.withTimeoutMillis(1_000)));
+    }
+
+    private NodeId lastAsked() {
+        return owners.flights.getLast().to();
+    }
+
+    private void assertFoundInRound(String value) {
+        assertThat(owners.last(VoteRequest.class)).isInstanceOf(VoteRequest.Prepare.class);
+        owners.votes(owners.second);
+        assertThat(nodes.gets).isEmpty();
+        owners.votes(owners.second);
+        assertFound(value);
+    }
+
+    private void assertFound(String value) {
+        assertThat(nodes.gets.values())
+                .map(outcome -> ((GetOutcome.Read) outcome).latestValue().text())
+                .containsExactly(value);
+    }
+}

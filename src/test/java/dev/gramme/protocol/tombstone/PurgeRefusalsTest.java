@@ -1,0 +1,221 @@
+package dev.gramme.protocol.tombstone;
+
+import static dev.gramme.protocol.tombstone.PurgeFixture.FOUR_MEMBERS;
+import static dev.gramme.protocol.tombstone.PurgeFixture.KEY;
+import static dev.gramme.protocol.tombstone.PurgeFixture.P;
+import static dev.gramme.protocol.tombstone.PurgeFixture.RING;
+import static dev.gramme.protocol.tombstone.PurgeFixture.nonOwner;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of {@code tombstone.model} by which a member withholds a confirmation, a promise or a purge. */
+class PurgeRefusalsTest {
+    private static final List<KeyDigest> KEYS = List.of(new KeyDigest(KEY, 3));
+    private static final PurgeFence FENCE = PurgeFence.of(9);
+    private static final NodeId LEADER = FOUR_MEMBERS.owners(P).getFirst();
+    private static final NodeId OWNER = FOUR_MEMBERS.owners(P).getLast();
+
+    private final PurgeFixture fixture = new PurgeFixture();
+    private final RecordingPurgeStore store = fixture.store;
+    private PurgeFixture.Node member = start(OWNER);
+    private PurgeFence lastPurge = PurgeFence.NONE;
+    private long bootId;
+
+    enum Obstacle {
+        HINT,
+        FULL_DISK,
+        RESTART,
+        LOSS,
+        MISSED_PURGE,
+        RING_CHANGE,
+        UNKNOWN_NODE,
+        HIGHER_FENCE
+    }
+
+    @Test
+    void an_owner_confirms_only_keys_that_it_could_purge_itself() {
+        assertThat(confirm().keys()).containsExactly(0);
+        store.isPurgeable = false;
+        assertThat(confirm().keys()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOSS", "RING_CHANGE", "UNKNOWN_NODE"})
+    void an_obstacle_prevents_the_confirmation(Obstacle obstacle) {
+        cause(obstacle);
+        assertThat(confirm().status()).isNotEqualTo(ReplicaStatus.OK);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_obstacle_after_the_confirmation_prevents_the_promise(Obstacle obstacle) {
+        confirm();
+        cause(obstacle);
+        raise();
+
+        assertThat(store.records).isEmpty();
+        assertThat(store.sent).doesNotContain(done(false));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"FULL_DISK", "RING_CHANGE", "UNKNOWN_NODE"})
+    void an_obstacle_after_the_promise_prevents_the_purge(Obstacle obstacle) {
+        promise();
+        cause(obstacle);
+        commit();
+
+        assertThat(member.fences.purgedFence(P)).isEqualTo(PurgeFence.NONE);
+        assertThat(store.sent).doesNotContain(done(true));
+    }
+
+    @Test
+    void a_former_owner_promises_only_when_it_has_dropped_its_copy() {
+        member = start(nonOwner());
+        store.holds = true;
+        raise();
+        assertThat(store.records).isEmpty();
+
+        store.holds = false;
+        raise();
+        assertThat(store.records).hasSize(1);
+    }
+
+    @Test
+    void a_promise_holds_at_once_but_is_reported_only_when_it_is_durable() {
+        confirm();
+        raise();
+        assertThat(member.fences.minimumHintFence(P)).isEqualTo(FENCE);
+        raise();
+        member.lastWriteFinished(false);
+        raise();
+        assertThat(store.sent).doesNotContain(done(false));
+        assertThat(store.records).hasSize(2);
+
+        member.lastWriteFinished(true);
+        raise();
+        assertThat(store.sent).endsWith(done(false), done(false));
+    }
+
+    @Test
+    void a_purge_is_written_once_and_reported_only_when_it_is_durable() {
+        promise();
+        commit();
+        commit();
+        assertThat(store.sent).doesNotContain(done(true));
+
+        member.lastWriteFinished(true);
+        commit();
+        assertThat(store.sent).endsWith(done(true), done(true));
+        assertThat(store.records).containsOnlyOnce(List.of(new Mutation.Purge(P, FENCE, KEYS)));
+    }
+
+    @Test
+    void an_owner_that_has_forgotten_its_promise_has_missed_the_purge() {
+        commit();
+
+        assertThat(store.records).isEmpty();
+        assertThat(member.fences.missedPurges()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void only_a_node_that_is_no_owner_adopts_a_fence_unasked(boolean isOwner) {
+        member = start(isOwner ? OWNER : nonOwner());
+        member.fences.observe(P, FENCE, PurgeFence.NONE);
+
+        assertThat(member.fences.fence(P)).isEqualTo(isOwner ? PurgeFence.NONE : FENCE);
+    }
+
+    @Test
+    void a_node_that_gains_the_partition_forgets_a_fence_that_it_has_not_promised() {
+        member = start(nonOwner());
+        member.fences.observe(P, FENCE, PurgeFence.NONE);
+        cause(Obstacle.RING_CHANGE);
+
+        assertThat(member.fences.fence(P)).isEqualTo(PurgeFence.NONE);
+    }
+
+    @Test
+    void an_owner_tells_its_fences_only_to_a_node_that_knows_the_same_ring() {
+        member.purge.handle(LEADER, new PurgeRequest.Ask(1, P, RING.hash(), List.of()), member.event());
+
+        assertThat(store.sent).last().extracting("status").isEqualTo(ReplicaStatus.NOT_OWNER);
+    }
+
+    @Test
+    void nothing_is_quarantined_until_the_partition_is_marked_as_incomplete() {
+        store.holds = true;
+        store.canMarkIncomplete = false;
+        member.hearsOfPurge(FENCE);
+        assertThat(store.records).isEmpty();
+
+        store.canMarkIncomplete = true;
+        member.retry();
+        assertThat(store.records.getLast()).contains(new Mutation.QuarantinePartition(P, FENCE));
+    }
+
+    private void cause(Obstacle obstacle) {
+        switch (obstacle) {
+            case HINT -> store.keepsHints = true;
+            case FULL_DISK -> store.writable = false;
+            case RESTART -> member = start(OWNER);
+            case LOSS -> store.isIncomplete = true;
+            case MISSED_PURGE -> lastPurge = PurgeFence.of(5);
+            case UNKNOWN_NODE -> member.nonMembers.add(new NodeId("e"));
+            case HIGHER_FENCE -> member.fences.adopt(P, PurgeFence.of(10));
+            case RING_CHANGE -> {
+                Ring target =
+                        Claim.change(FOUR_MEMBERS, 4, FOUR_MEMBERS.members().values());
+                member.adopts(PurgeFixture.changing(
+                        FOUR_MEMBERS, new Proposal(1, LEADER, FOUR_MEMBERS.version(), target, new TreeSet<>())));
+            }
+        }
+    }
+
+    private PurgeFixture.Node start(NodeId id) {
+        return fixture.node(id, Topologies.settled(FOUR_MEMBERS));
+    }
+
+    private PurgeReply.Keys confirm() {
+        member.purge.handle(LEADER, new PurgeRequest.Ask(1, P, FOUR_MEMBERS.hash(), KEYS), member.event());
+        PurgeReply.Keys reply = (PurgeReply.Keys) store.sent.getLast();
+        bootId = reply.bootId();
+        return reply;
+    }
+
+    private void raise() {
+        member.purge.handle(
+                LEADER, new PurgeRequest.Raise(1, P, FOUR_MEMBERS.hash(), FENCE, lastPurge, bootId), member.event());
+    }
+
+    private void promise() {
+        confirm();
+        raise();
+        member.lastWriteFinished(true);
+    }
+
+    private void commit() {
+        member.purge.handle(LEADER, new PurgeRequest.Commit(1, P, FOUR_MEMBERS.hash(), FENCE, KEYS), member.event());
+    }
+
+    private static PurgeReply done(boolean isCommitted) {
+        return new PurgeReply.Done(1, ReplicaStatus.OK, FENCE, isCommitted);
+    }
+}
