@@ -61,7 +61,9 @@ class HandoffBeforeDropTest {
         disk.losses.marking = () -> {
             if (obstacle == Obstacle.UNWRITABLE_MARK) {
                 // The node logs this exception.
-RuntimeException broken = new StoreBrokenException("broken by the test"); broken.setStackTrace(new StackTraceElement[0]); throw broken;
+                RuntimeException broken = new StoreBrokenException("broken by the test");
+                broken.setStackTrace(new StackTraceElement[0]);
+                throw broken;
             }
         };
     }
