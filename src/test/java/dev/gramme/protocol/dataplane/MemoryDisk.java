@@ -47,7 +47,6 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     public boolean hasReserve;
     public boolean isBuildingIndex;
     public boolean broken;
-    public int generation;
 
     public BulkStore bulk = BulkStore.NONE;
     /** How many keys scans have returned. */
@@ -150,11 +149,6 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     @Override
     public boolean isInMemory(int partition, Key key) {
         return !onDisk.contains(key);
-    }
-
-    @Override
-    public int generation(int partition) {
-        return generation;
     }
 
     @Override

@@ -161,7 +161,7 @@ class LoopSnapshotTest {
                         Views.of(Topologies.of(1, ring, proposal, null, false, new BitSet()), new TreeMap<>()));
             }
             case REBUILD -> disk.losses.markIncomplete(FiveNodes.PARTITION);
-            case REPLACED_FILE -> disk.generation++;
+            case REPLACED_FILE -> disk.apply(new Mutation.DropPartition(FiveNodes.PARTITION));
             case UNREADABLE_KEY -> {
                 disk.broken = true;
                 write(KEY, DELETED);
