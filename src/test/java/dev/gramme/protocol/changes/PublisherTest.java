@@ -120,7 +120,9 @@ class PublisherTest {
     }
 
     private static void publish(StreamNode node, Key... changed) {
-        assertThat(node.announce(changed) || node.announce(changed)).isTrue();
+        if (!node.announce(changed)) {
+            assertThat(node.announce(changed)).isTrue();
+        }
         assertThat(node.keys.states.values()).noneMatch(UnsentChanges::areIn);
     }
 }

@@ -34,6 +34,7 @@ final class BranchReport {
     private final Map<String, Column> columns = new LinkedHashMap<>();
 
     private final Column rare;
+    private final Column never;
 
     private record Column(SortedMap<String, ISourceFileCoverage> files, ToIntFunction<ICounter> count) {
         int ofPackage(String prefix) {
@@ -59,7 +60,8 @@ final class BranchReport {
         }
         columns.put("tests", column(ICounter::getCoveredCount, tests.hitIn(1)));
         columns.put("rare", rare);
-        columns.put("never", column(ICounter::getMissedCount, seeds.hitIn(1), tests.hitIn(1)));
+        never = column(ICounter::getMissedCount, seeds.hitIn(1), tests.hitIn(1));
+        columns.put("never", never);
     }
 
     private static Column column(ToIntFunction<ICounter> count, ExecutionDataStore... hits) throws IOException {
@@ -90,7 +92,10 @@ final class BranchReport {
             List<String> source = Files.readAllLines(SOURCES.resolve(file));
             for (int i = 0; i < source.size(); i++) {
                 int number = i + 1;
-                if (rare.ofLine(file, number) > 0) {
+                // Static initialisers run in only one seed.
+                boolean hasBranches =
+                        rare.files.get(file).getLine(number).getBranchCounter().getTotalCount() > 0;
+                if ((hasBranches ? rare : never).ofLine(file, number) > 0) {
                     String label = file + ":" + number + ": " + source.get(i).strip();
                     rows.add(counts(column -> column.ofLine(file, number), label));
                 }
