@@ -5,17 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.FaultyClient;
 import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PublisherTest {
     private final StreamNode history = new StreamNode(true);
@@ -116,6 +121,39 @@ class PublisherTest {
 
             assertThat(answers).endsWith(true);
             assertThat(node.readAll()).isEmpty();
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_ended_stream_is_closed_only_after_the_owners_have_delivered_their_notices(boolean isComplete) {
+        history.keys.buckets = Catalogue.EMPTY.with(
+                BucketProperties.defaults("b", 3).at(9).with(new EndedStream(history.stream, 9, "")));
+        history.read(Position.first(SHARD));
+        long round = ((ShardMessage.Flush) history.sent.getLast()).id();
+        history.view
+                .topology()
+                .members()
+                .forEach(member ->
+                        history.streams.received(member, new ShardMessage.Flushed(round, SHARD, 0, 1, isComplete)));
+        history.keys.pass(61_000);
+
+        assertThat(history.read(Position.first(SHARD)).isEnd()).isEqualTo(isComplete);
+    }
+
+    @Test
+    void the_search_for_the_oldest_page_skips_none_whichever_request_fails() {
+        FaultyClient.atEachRequest(() -> new StreamNode(true), node -> node.client, node -> {
+            List.of("a1", "a2", "a3").forEach(value -> publish(node, node.write("a", value)));
+            node.keys.states.remove(SHARD.page(1));
+            List<ChangesOutcome> answers = new ArrayList<>();
+            node.streams.start(SHARD, Reservation.UNCOUNTED, answers::add);
+            node.keys.pass(100);
+
+            assertThat(answers)
+                    .singleElement()
+                    .matches(answer -> answer instanceof ChangesOutcome.Failed
+                            || ((ChangesOutcome.Found) answer).next().page() == 2);
         });
     }
 

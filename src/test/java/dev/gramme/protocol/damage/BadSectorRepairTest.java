@@ -21,10 +21,12 @@ import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.RecordingEffects;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.WitnessRequest;
 import dev.gramme.sim.disk.SimReadErrors;
 import dev.gramme.testing.generators.TestBudget;
@@ -35,6 +37,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first of three owners has a bad sector, and asks the other two. */
 class BadSectorRepairTest {
@@ -127,6 +131,27 @@ class BadSectorRepairTest {
 
         beforeEachAnswer = () -> {};
         assertThat(isSetAsideWithin(2_000)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_owner_with_another_ring_or_an_unchecked_disk_does_not_vouch(boolean isUnchecked) {
+        RecordingEffects out = new RecordingEffects();
+        EventContext event = new EventContext(
+                isUnchecked ? cluster.withView(Views.withUncheckedDisk(cluster.view())) : cluster, new Now(0, 0), out);
+        witnesses
+                .get(LAST)
+                .handle(
+                        SELF,
+                        new WitnessRequest(
+                                1,
+                                PARTITION,
+                                isUnchecked ? cluster.view().ring().hash() : 0),
+                        event);
+
+        assertThat(out.sent)
+                .containsExactly(new Message.ReplicaPutReply(
+                        1, isUnchecked ? ReplicaStatus.INCOMPLETE : ReplicaStatus.NOT_OWNER));
     }
 
     private boolean isSetAsideWithin(long moreMillis) {

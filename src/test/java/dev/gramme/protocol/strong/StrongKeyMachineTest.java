@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.document.Change;
@@ -28,6 +29,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateCodec;
@@ -299,5 +301,100 @@ class StrongKeyMachineTest {
         assertEquals(
                 16 * (WINDOW.strongRequests() + 1),
                 Register.of(state).requests().size());
+    }
+
+    @Test
+    void an_idempotency_key_of_another_write_is_refused() {
+        round(0, 1, 1);
+
+        assertRefused(Failure.IDEMPOTENCY_KEY_REUSED, alone(0, put("other", "request 1")));
+        assertEquals("{\"n\":1}", value());
+    }
+
+    @Test
+    void a_refused_change_stays_refused_when_the_value_would_allow_it() {
+        alone(0, put("no document", "first"));
+        assertRefused(Failure.CHANGE_REFUSED, round(0, 1, 1));
+        alone(0, put("{}", "second"));
+
+        assertRefused(Failure.CHANGE_REFUSED, round(0, 1, 1));
+    }
+
+    @Test
+    void a_failed_condition_stays_failed_but_the_request_may_come_again_with_another() {
+        round(0, 1, 1);
+        PutCommand create = command(put("mine", "create")).withMode(Preconditions.replacing(null));
+        assertRefused(Failure.CONDITION_FAILED, alone(0, create));
+        alone(0, new Action.Put(Content.delete().withIdempotencyKey(Bytes.utf8("delete"))));
+
+        assertRefused(Failure.CONDITION_FAILED, alone(0, create));
+        assertInstanceOf(PutOutcome.Written.class, alone(0, create.withMode(Preconditions.NONE)));
+    }
+
+    @Test
+    void the_retry_of_a_replaced_write_does_not_get_the_tag_of_its_successor() {
+        Dot first = ((PutOutcome.Written) round(0, 1, 1)).dot();
+        PutCommand swap = increment(2).withMode(Preconditions.replacing(first));
+        alone(0, swap);
+        round(0, 3, 3);
+
+        assertEquals(StrongKeyMachine.OUTDATED, ((PutOutcome.Written) alone(0, swap)).dot());
+    }
+
+    @Test
+    void a_late_delete_does_nothing_to_a_version_that_it_has_not_seen() {
+        round(0, 1, WINDOW.strongRequests());
+        PutCommand delete = command(new Action.Put(Content.delete().withIdempotencyKey(Bytes.utf8("delete"))));
+
+        assertInstanceOf(
+                PutOutcome.Indeterminate.class, machine(25).carryOut(delete, START_MILLIS, new ProposedAnswers()));
+    }
+
+    @Test
+    void a_restore_waits_for_a_lock() {
+        lock(0, 1);
+
+        assertRefused(
+                Failure.LOCKED,
+                alone(0, new Action.Restore(ScriptedOwners.accepted(new Ballot(9, 7, 1), "v"), PurgeFence.NONE, true)));
+    }
+
+    @Test
+    void a_key_that_is_full_of_unsent_changes_is_neither_locked_nor_restored() {
+        bucket = bucket.withStream(new ChangeStream(true, 1, 5));
+        StrongKeyMachine machine = machine(0);
+        machine.carryOut(command(put("x".repeat(UnsentChanges.MAX_BYTES), "large")));
+
+        assertEquals(
+                PutOutcome.UNSENT_CHANGES_FULL,
+                machine.carryOut(command(new Action.Lock(Bytes.utf8("t"), new Dot(9, 1), false))));
+        assertEquals(
+                PutOutcome.UNSENT_CHANGES_FULL,
+                machine.carryOut(command(new Action.Restore(state, PurgeFence.NONE, true))));
+    }
+
+    @Test
+    void the_record_of_a_running_transaction_is_not_replaced_by_a_restore() {
+        Version ended = new Version(
+                new Dot(9, 1), 9, Content.value(Bytes.utf8("ended"), "").withExpiry(2 * START_MILLIS));
+        PutCommand restore = new PutCommand(
+                Key.of(Catalogue.TRANSACTIONS, "t"),
+                CausalContext.EMPTY,
+                0,
+                new Action.Restore(Register.alone(ended), PurgeFence.NONE, false),
+                RequestOptions.DEFAULT);
+        assertEquals(ended.dot(), ((PutOutcome.Written) machine(0).carryOut(restore)).dot());
+
+        alone(0, put("open", "open"));
+        assertRefused(Failure.LOCKED, machine(0).carryOut(restore));
+    }
+
+    private static Action put(String value, String idempotencyKey) {
+        return new Action.Put(
+                Content.value(Bytes.utf8(value), "application/json").withIdempotencyKey(Bytes.utf8(idempotencyKey)));
+    }
+
+    private static void assertRefused(Failure why, PutOutcome outcome) {
+        assertEquals(why, assertInstanceOf(PutOutcome.Failed.class, outcome).failure());
     }
 }

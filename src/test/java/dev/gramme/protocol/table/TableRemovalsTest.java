@@ -25,6 +25,7 @@ import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.FaultyClient;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.pace.ReclaimPace;
@@ -34,6 +35,7 @@ import dev.gramme.protocol.deletion.DeletionSettings;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.testing.generators.TestBudget;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -108,6 +110,41 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
         tables.empty(() -> {});
         timeline.runUntil(timeline.nowNanos() + Timeline.MILLI);
         assertThat(nodes.held(self, ANN).values()).isEmpty();
+    }
+
+    @Test
+    void an_item_stays_if_expiry_is_disabled_during_the_scan() {
+        after(
+                0,
+                now -> after(
+                        0,
+                        later -> after(
+                                0,
+                                listed -> bucket = TableBuckets.properties(BUCKET, ItemWrites.ALWAYS_WRITABLE, true, 1)
+                                        .at(2))));
+
+        assertThat(survivesScan()).isTrue();
+    }
+
+    @Test
+    void an_item_that_cannot_be_read_is_left_to_the_next_scan() {
+        FaultyClient client = new FaultyClient(this);
+        client.fails = command -> command instanceof GetCommand && command.key().equals(ANN);
+        List<Long> ended = new ArrayList<>();
+        new ExpiryScan(
+                        self,
+                        "failing",
+                        this,
+                        nodes::view,
+                        new InternalClient(client),
+                        new ReclaimPace(1_000),
+                        ended::add)
+                .nextTable();
+        timeline.runUntil(Timeline.SECOND);
+
+        assertThat(ended).hasSize(1);
+        assertThat(nodes.held(self, ANN).values()).hasSize(1);
+        assertThat(survivesScan()).isFalse();
     }
 
     private void writeItemThatExpiresIn(int seconds) {

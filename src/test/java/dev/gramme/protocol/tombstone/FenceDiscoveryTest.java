@@ -12,6 +12,7 @@ import static dev.gramme.protocol.tombstone.PurgeFixture.changing;
 import static dev.gramme.protocol.tombstone.PurgeFixture.joining;
 import static dev.gramme.protocol.tombstone.PurgeFixture.nonOwner;
 import static dev.gramme.protocol.tombstone.PurgeFixture.ring;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -205,5 +206,43 @@ class FenceDiscoveryTest {
         member.pass(10);
 
         assertEquals(2, store.sent.size(), "questions to the other owners");
+    }
+
+    @Test
+    void a_joining_node_with_older_data_accepts_nothing_until_that_is_durably_quarantined() {
+        store.holds = true;
+        store.recordsOfHints = 1;
+        store.canMarkIncomplete = false;
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+        List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.of(9)));
+        node.lastWriteFinished(true);
+        node.pass(20);
+        assertThat(store.records).containsExactly(List.of(new Mutation.DropHint(P, KEY, B)));
+
+        store.canMarkIncomplete = true;
+        node.pass(10);
+        node.lastWriteFinished(false);
+        assertEquals(PurgeFence.HIGHEST, node.fences.minimumMergeFence(P));
+        assertEquals(1, store.failedQuarantines);
+
+        node.pass(10);
+        assertThat(store.records.getLast()).contains(new Mutation.QuarantinePartition(P));
+        node.lastWriteFinished(true);
+        assertEquals(PurgeFence.of(9), node.fences.minimumMergeFence(P));
+    }
+
+    @Test
+    void a_new_owner_is_not_prepared_until_its_log_has_taken_the_purged_fence() {
+        store.promised = PurgeFence.of(9);
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+        List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.of(9)));
+        node.pass(10);
+        node.lastWriteFinished(false);
+        node.pass(10);
+        assertFalse(node.purge.knowsFences());
+
+        node.lastWriteFinished(true);
+        node.pass(10);
+        assertTrue(node.purge.knowsFences());
     }
 }

@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.PageFences;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.dataplane.InMemoryIncompletePartitions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -135,5 +140,50 @@ class PartitionReadTest {
         assertThat(read.isComplete()).isTrue();
         read.failed(new NodeId("b"));
         assertThat(read.isComplete()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abc, c, ab", "abc, bc, abc", "abcd, cd, abcd"})
+    void only_the_last_attempt_leaves_out_members_that_have_missed_a_purge_and_only_a_minority(
+            String owners, String behind, String last) {
+        answer(owners, ring(1, owners), null);
+        PageFences purged = new PageFences(PurgeFence.of(9), PurgeFence.of(9), PurgeFence.of(20));
+        PageFences older = new PageFences(PurgeFence.NONE, PurgeFence.NONE, PurgeFence.of(20));
+        Function<NodeId, PageFences> fences = member -> ids(behind).contains(member) ? older : purged;
+        PartitionRead second = read().nextAttempt(fences);
+        assertThat(second.members()).isEqualTo(ids(owners));
+        ids(owners).forEach(owner -> second.answered(owner, 1, CopyState.INTACT));
+
+        PartitionRead third = second.nextAttempt(fences);
+        assertThat(third.members()).isEqualTo(ids(last));
+        assertThat(Stream.generate(third::nextOwner).takeWhile(Objects::nonNull))
+                .isEqualTo(ids(last));
+        assertThat(third.lacking()).hasSize(owners.length() - last.length());
+        assertThat(third.nextAttempt(fences)).isNull();
+        assertThat(purged.with(older).fence(true)).isEqualTo(PurgeFence.NONE);
+    }
+
+    @Test
+    void no_other_owner_stands_in_for_a_snapshot_that_has_failed() {
+        answer("ab", ring(1, "abc"), null);
+        PartitionRead read = new PartitionRead(BackupSources.ofCluster(answering.getFirst(), answering), 0, true);
+        ids("ab").forEach(owner -> read.answered(owner, 1, CopyState.INTACT));
+        assertThat(read.ownersToRead()).isEqualTo(ids("ab"));
+
+        assertThat(read.failed(new NodeId("a"))).isFalse();
+        assertThat(read.isComplete()).isFalse();
+        assertThat(read.isBetterThan(read())).isFalse();
+        assertThat(read().isBetterThan(read)).isTrue();
+    }
+
+    @Test
+    void a_read_that_lacks_hints_is_not_of_all_members_and_is_tried_again() {
+        answer("abc", ring(1, "abc"), null);
+        PartitionRead read = read();
+        read.hintsFailed(new NodeId("c"));
+
+        assertThat(read.isOfAllMembers()).isFalse();
+        assertThat(read.deservesSecondTry()).isTrue();
+        assertThat(read().isBetterThan(read)).isTrue();
     }
 }

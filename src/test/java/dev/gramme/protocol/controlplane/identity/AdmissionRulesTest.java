@@ -17,6 +17,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class AdmissionRulesTest {
     private static final long ID = 7;
@@ -59,6 +62,40 @@ class AdmissionRulesTest {
 
         isEmpty = true;
         assertThat(admits(OTHER_ID, 2)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, true, true, true",
+        "false, true, true, false",
+        "true, false, true, false",
+        "true, true, false, false"
+    })
+    void a_lone_founder_with_data_yields_only_in_its_first_run_to_a_cluster_that_lists_and_knew_it(
+            boolean isFirstRun, boolean isListed, boolean wasKnown, boolean yields) {
+        Ring alone = Claim.first(8, 3, List.of(new RingMember(SELF, "z", 100)));
+        Set<Provenance.Fact> facts = Set.of(
+                isListed ? Provenance.Fact.LISTS_RECEIVER : Provenance.Fact.MEMBER,
+                wasKnown ? Provenance.Fact.KNEW_RECEIVER : Provenance.Fact.BACKED);
+        AdmissionRules rules =
+                new AdmissionRules(SELF, Topologies.settled(alone), ClusterIdentity.NONE.withId(ID), false, isFirstRun);
+
+        assertThat(rules.objection(CALLER, new Provenance(OTHER_ID, 2, ring.hash(), facts, 0, ""), List::of)
+                        .isEmpty())
+                .isEqualTo(yields);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_witness_that_a_majority_backs_is_enough_if_it_has_the_missed_ring(boolean hasRing) {
+        AdmissionRules rules =
+                new AdmissionRules(SELF, Topologies.settled(ring), ClusterIdentity.NONE.withId(ID), false, false);
+        List<AdmissionRules.Witness> witnesses =
+                List.of(new AdmissionRules.Witness(new NodeId("n3"), hasRing ? 2 : 1, true));
+
+        assertThat(rules.objection(CALLER, new Provenance(ID, 2, 0, Set.of(), 0, ""), () -> witnesses)
+                        .isEmpty())
+                .isEqualTo(hasRing);
     }
 
     private boolean admits(long clusterId, long ringVersion, String... witnesses) {
