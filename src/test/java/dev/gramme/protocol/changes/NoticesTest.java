@@ -41,6 +41,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -171,6 +172,21 @@ class NoticesTest implements PartialEffects {
         Mutation.DropHint drop = new Mutation.DropHint(FiveNodes.PARTITION, Key.of("b", "k"), owner);
 
         assertThat(notices.entriesForDropped(drop, new WriteId(1), atSecond(0))).hasSize(hasDeparted ? 1 : 0);
+    }
+
+    @Test
+    void a_flush_waits_for_notices_beyond_the_first_page_of_the_outbox() {
+        IntStream.range(0, 200)
+                .forEach(i -> outbox.apply(List.of(new Mutation.SetPendingUpdate(
+                        FiveNodes.PARTITION, new Notice(Key.of("b", "k" + i), false).entry(), VersionSet.EMPTY))));
+        notices.flush(SELF, new ShardMessage.Flush(1, SHARD, 1), atSecond(0));
+        for (Key entry : outbox.list(FiveNodes.PARTITION, null, 200)) {
+            assertThat(sent).isEmpty();
+            outbox.apply(List.of(new Mutation.DropPendingUpdate(FiveNodes.PARTITION, entry)));
+            notices.tick(atSecond(1));
+        }
+
+        assertThat(sent).containsExactly(new ShardMessage.Flushed(1, SHARD, 0, 1, true));
     }
 
     private void change() {

@@ -2,6 +2,7 @@ package dev.gramme.protocol.deletion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
@@ -60,6 +61,25 @@ class FailingDeletesTest {
             job.store.pass(1_500);
             assertThat(job.keysLeft()).isEqualTo(KEYS);
         });
+    }
+
+    @Test
+    void the_id_of_a_running_delete_is_not_taken_for_other_keys() {
+        Job job = new Job();
+        job.store.refusesDeletes = true;
+        job.begin();
+
+        assertThat(job.answerTo(then -> job.node.deletes.begin("d", KeyRange.all("other"), 2, then)))
+                .extracting("failure")
+                .isEqualTo(Failure.IDEMPOTENCY_KEY_REUSED);
+    }
+
+    @Test
+    void a_finished_delete_is_not_reported_as_cancelled() {
+        Job job = new Job();
+        job.finish();
+
+        assertThat(job.cancel()).extracting("delete.state").isEqualTo(BackgroundDelete.State.DONE);
     }
 
     private static void atEachRequest(Consumer<Job> test) {

@@ -11,6 +11,7 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.MemoryDisk;
@@ -131,6 +132,34 @@ class RefusedCopiesTest {
                         Claim.change(nodes.ring, 4, nodes.ring.members().values())));
 
         assertThat(put(true)).isInstanceOf(PutOutcome.Indeterminate.class);
+    }
+
+    @Test
+    void a_hint_that_the_coordinator_cannot_write_fills_no_place() {
+        nodes.silentlyDown(owner);
+        nodes.deliver(
+                coordinator,
+                fallback,
+                new Message.CoordinatePut(
+                        1,
+                        nodes.command(KEY, CausalContext.EMPTY, "v").withOptions(MiniCluster.options(0, 3, false, 800)),
+                        PurgeFence.NONE,
+                        0));
+        nodes.disks.get(fallback).hintsUnreadable = true;
+        nodes.pass(810);
+
+        assertThat(nodes.count(MetricEvent.PUT_INDETERMINATE)).isOne();
+    }
+
+    @Test
+    void a_put_from_before_a_purge_is_not_coordinated() {
+        obstruct(owner, Obstacle.LATER_PURGE);
+        nodes.deliver(
+                fallback,
+                owner,
+                new Message.CoordinatePut(1, nodes.command(KEY, CausalContext.EMPTY, "v"), PurgeFence.NONE, 0));
+
+        assertThat(nodes.held(owner, KEY)).isEqualTo(VersionSet.EMPTY);
     }
 
     private Message.ReplicaPut holdDelivery() {

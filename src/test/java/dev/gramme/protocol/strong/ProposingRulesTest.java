@@ -16,11 +16,15 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
@@ -328,6 +332,35 @@ class ProposingRulesTest {
 
         assertThat(nodes.held(owners.first, owners.key).values()).isEmpty();
         assertThat(outcomes()).singleElement().isNotInstanceOf(PutOutcome.Written.class);
+    }
+
+    @Test
+    void a_write_that_comes_after_the_lease_of_a_slow_prepare_needs_another_prepare() {
+        forward(owners.first, put().withTimeoutMillis(10_000));
+        nodes.sleep(ChangeStream.LEASE_MILLIS + 10);
+        begin();
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+
+        assertThat(outcomes()).hasSize(1);
+    }
+
+    @Test
+    void a_write_that_waits_for_a_lock_until_its_deadline_is_indeterminate() {
+        Dot dot = new Dot(7, 1);
+        owners.store(
+                owners.first,
+                Register.proposed(
+                        new Ballot(1, 7, 1),
+                        new Version(dot, 1, Content.delete()),
+                        Bytes.EMPTY,
+                        new KeyLock(Bytes.utf8("t"), dot, dot),
+                        Bytes.EMPTY));
+        propose();
+        owners.votes(owners.second);
+        nodes.pass(1_010);
+
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Indeterminate.class);
     }
 
     private void keepAbstaining(ReplicaStatus why) {

@@ -286,4 +286,17 @@ class RestoredVersionsTest {
 
         assertThat(here.read()).isEqualTo("t200");
     }
+
+    @ParameterizedTest
+    @CsvSource({"put, transaction", "transaction, put"})
+    void a_proposal_that_has_missed_a_transaction_does_not_undo_it(String first, String second) {
+        here.write(first, "first");
+        there.state = here.state;
+        here.write(second, "second");
+        here.transact("committed");
+        there.put("lost");
+        here.read();
+
+        assertThat(here.restore(there.state, false)).isEqualTo("committed");
+    }
 }

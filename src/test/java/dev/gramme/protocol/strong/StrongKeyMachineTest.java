@@ -26,6 +26,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.RetryWindow;
@@ -387,6 +388,14 @@ class StrongKeyMachineTest {
 
         alone(0, put("open", "open"));
         assertRefused(Failure.LOCKED, machine(0).carryOut(restore));
+    }
+
+    @Test
+    void a_refusal_renews_the_tombstone_that_remembers_it() {
+        alone(0, new Action.Put(Content.delete().withIdempotencyKey(Bytes.utf8("delete"))));
+        alone(60, increment(1).withMode(Preconditions.replacing(new Dot(9, 9))));
+
+        assertEquals(START_MILLIS + 60_000, HybridLogicalClock.millis(state.latestTime()));
     }
 
     private static Action put(String value, String idempotencyKey) {

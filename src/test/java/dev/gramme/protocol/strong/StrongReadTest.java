@@ -150,6 +150,14 @@ class StrongReadTest {
         assertThat(nodes.gets.values()).noneMatch(GetOutcome.Read.class::isInstance);
     }
 
+    @Test
+    void a_stray_write_is_adopted_before_it_is_returned() {
+        nodes.owners(owners.key).forEach(owner -> owners.store(owner, Register.alone(NEW.latestValue())));
+        read();
+
+        assertFoundInRound("new");
+    }
+
     private void read() {
         nodes.send(owners.first, new GetCommand(owners.key, RequestOptions.DEFAULT.withTimeoutMillis(1_000)));
     }

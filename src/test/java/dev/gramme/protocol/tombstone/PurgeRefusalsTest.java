@@ -18,6 +18,7 @@ import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -169,6 +170,62 @@ class PurgeRefusalsTest {
         store.canMarkIncomplete = true;
         member.retry();
         assertThat(store.records.getLast()).contains(new Mutation.QuarantinePartition(P, FENCE));
+    }
+
+    @Test
+    void a_witness_tells_how_much_it_knows_of_a_purge() {
+        assertThat(testimony()).isEqualTo(PurgeReply.Knowledge.NONE);
+        store.holds = true;
+        assertThat(testimony()).isEqualTo(PurgeReply.Knowledge.MISSED);
+        promise();
+        assertThat(testimony()).isEqualTo(PurgeReply.Knowledge.PROMISED);
+        commit();
+        assertThat(testimony()).isEqualTo(PurgeReply.Knowledge.CARRIED_OUT);
+    }
+
+    @Test
+    void testimonies_about_an_earlier_purge_do_not_confirm_a_later_one() {
+        store.holds = true;
+        List<Long> inquiries = new ArrayList<>();
+        for (PurgeFence fence : List.of(PurgeFence.of(5), FENCE)) {
+            member.fences.observe(P, PurgeFence.NONE, fence);
+            member.purge.eventEnded(member.event());
+            inquiries.add(((PurgeRequest.Inquiry) store.sent.getLast()).id());
+        }
+        FOUR_MEMBERS
+                .owners(P)
+                .forEach(owner -> member.purge.replied(
+                        owner,
+                        new PurgeReply.Testimony(inquiries.getFirst(), PurgeReply.Knowledge.CARRIED_OUT),
+                        member.event()));
+        member.purge.eventEnded(member.event());
+
+        assertThat(store.records).isEmpty();
+    }
+
+    @Test
+    void an_empty_owner_that_has_missed_a_purge_becomes_incomplete_and_takes_its_fence_without_witnesses() {
+        member.down.addAll(FOUR_MEMBERS.memberIds());
+        member.hearsOfPurge(FENCE);
+
+        assertThat(store.timesMarkedIncomplete).isOne();
+        assertThat(member.fences.purgedFence(P)).isEqualTo(FENCE);
+    }
+
+    @Test
+    void a_node_that_is_no_owner_is_no_second_witness_against_a_purge() {
+        store.keepsHints = true;
+        member = start(nonOwner());
+        member.knowledge.put(OWNER, PurgeReply.Knowledge.MISSED);
+        member.hearsOfPurge(FENCE);
+
+        assertThat(store.records.getLast())
+                .hasExactlyElementsOfTypes(Mutation.DropHint.class, Mutation.PromiseFence.class);
+    }
+
+    private PurgeReply.Knowledge testimony() {
+        member.purge.handle(LEADER, new PurgeRequest.Inquiry(2, P, FENCE), member.event());
+        return ((PurgeReply.Testimony) store.sent.getLast()).knowledge();
     }
 
     private void cause(Obstacle obstacle) {

@@ -127,6 +127,16 @@ class PurgeRoundTest {
         assertEquals(next, round.step());
     }
 
+    @Test
+    void a_repeated_confirmation_is_no_promise() {
+        PurgeRound round = round(RING);
+        OWNERS.forEach(owner -> round.replied(owner, confirming(List.of(0))));
+        round.replied(A, confirming(List.of(0)));
+        List.of(B, C).forEach(owner -> round.replied(owner, promise(round)));
+
+        assertEquals(PurgeRound.Step.OWNERS_PROMISING, round.step());
+    }
+
     private static PurgeReply confirming(List<Integer> keys) {
         return new PurgeReply.Keys(1, ReplicaStatus.OK, PurgeFence.NONE, PurgeFence.NONE, 1, keys);
     }

@@ -16,6 +16,8 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.strong.LockedValue;
 import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +50,12 @@ class FailingStepsTest {
         COMMITTED,
         FAILED,
         UNKNOWN
+    }
+
+    /** A key does not remember requests with the time 0. */
+    @BeforeEach
+    void leaveFirstSecond() {
+        nodes.pass(1_000);
     }
 
     @ParameterizedTest
@@ -130,6 +138,7 @@ class FailingStepsTest {
         nodes.pass(500);
 
         assertAnswer(outcomes, Answer.COMMITTED);
+        assertThat(count(Step.OPEN)).isEqualTo(2);
         assertThat(count(Step.LOCK)).isEqualTo(2);
     }
 
@@ -271,6 +280,35 @@ class FailingStepsTest {
 
         assertInTheEnd(true);
         assertThat(count(Step.ABORT)).isZero();
+    }
+
+    @Test
+    void a_refusal_that_is_too_long_to_be_remembered_stays_a_refusal() {
+        PutOutcome refusal = new PutOutcome.Failed(Failure.CONDITION_FAILED, "x".repeat(10_000));
+
+        assertThat(TransactionRecord.decided(NAME, new Dot(9, 9), List.of(refusal), List.of())
+                        .outcomes())
+                .containsExactly(new PutOutcome.Failed(Failure.CONDITION_FAILED, ""));
+    }
+
+    @Test
+    void a_transaction_that_waits_too_long_for_its_turn_is_refused_and_never_starts() {
+        nodes.delayMillis = command -> 4_000;
+        IntStream.range(0, 4)
+                .forEach(i -> nodes.run(
+                        1,
+                        new Transaction(
+                                Bytes.utf8("reader " + i),
+                                Bytes.EMPTY,
+                                List.of(Transaction.Operation.get(ANN)),
+                                5_000,
+                                0)));
+        List<Transaction.Outcome> outcomes = run(1);
+        nodes.pass(3_900);
+        nodes.delayMillis = command -> 10;
+
+        assertAnswer(outcomes, Answer.FAILED);
+        assertInTheEnd(false);
     }
 
     private void report(Step step, boolean acts, PutOutcome outcome) {

@@ -125,6 +125,17 @@ class UnusablePagesTest extends TransferFixture {
         assertAsksAgain();
     }
 
+    @Test
+    void a_missing_key_for_which_the_answer_had_no_room_is_requested_again() {
+        start(true);
+        answer(ReplicaStatus.OK, VersionSet.EMPTY);
+        Key missing = key;
+        key = Key.of("b", "another");
+        answer(ReplicaStatus.OK, VALUE, false);
+
+        assertThat(pulls.getLast().message()).extracting("keys").isEqualTo(List.of(missing));
+    }
+
     private void start(boolean holdsData) {
         if (holdsData) {
             disk.apply(new Mutation.SetState(partition, key, VersionSet.EMPTY));
