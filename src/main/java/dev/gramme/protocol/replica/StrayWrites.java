@@ -5,6 +5,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -104,11 +105,18 @@ public final class StrayWrites {
         int partition = result.partition();
         Key key = keyOfCopy(result.key(), stray.dot(), cluster.view().ring());
         VersionSet copy = Register.alone(new Version(COPY, stray.time(), contentOfCopy(result.key(), stray.content())));
-        List<Mutation> hints = cluster.view().topology().owners(partition).stream()
-                .filter(owner -> !owner.equals(self))
-                .<Mutation>map(owner -> new Mutation.SetHint(partition, key, owner, copy))
-                .toList();
-        return hints.isEmpty() ? List.of(new Mutation.SetState(partition, key, copy)) : hints;
+        Topology topology = cluster.view().topology();
+        List<Mutation> copies = new ArrayList<>();
+        for (NodeId owner : topology.owners(partition)) {
+            if (!owner.equals(self)) {
+                copies.add(new Mutation.SetHint(partition, key, owner, copy));
+            }
+        }
+        // A ring change may end with either ring, and the owners of the other one then drop the partition.
+        if (topology.quorums(partition).contains(List.of(self))) {
+            copies.add(new Mutation.SetState(partition, key, copy));
+        }
+        return copies;
     }
 
     /** Tries names until one lies in the original's partition, which takes Q hashes on average. */

@@ -29,7 +29,7 @@ public final class TransitionCluster {
     private final TreeSet<NodeId> participants = new TreeSet<>();
     private long proposals;
 
-    TransitionCluster(MiniCluster nodes) {
+    public TransitionCluster(MiniCluster nodes) {
         this.nodes = nodes;
         this.settled = nodes.ring;
         for (NodeId outsider : nodes.ids) {

@@ -9,6 +9,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
@@ -28,6 +29,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -99,6 +101,27 @@ class StrayWritesTest {
         three.heal();
 
         assertThat(copies()).extracting(Content::value).containsExactly(STRAY.value());
+    }
+
+    @Test
+    void a_sole_owner_keeps_the_copy_if_a_change_to_more_owners_is_cancelled() {
+        MiniCluster nodes = new MiniCluster(3, 1);
+        nodes.bucket("b", ConflictPolicy.STRONG);
+        NodeId owner = nodes.owners(KEY).getFirst();
+        VersionSet stray = Register.alone(new Version(DOT, STRONG_SINCE, STRAY));
+        nodes.disks.get(owner).apply(new Mutation.SetState(nodes.ring.partitionOf(KEY), KEY, stray));
+        TransitionCluster ring = new TransitionCluster(nodes);
+        ring.proposeReplicas(3);
+        ring.setPhaseOfAll(Phase.PREPARED, false);
+        nodes.put(owner, KEY, CausalContext.EMPTY, "agreed");
+        nodes.sleep(3_000);
+
+        ring.proposal = null;
+        ring.setPhaseOfAll(null, false);
+        nodes.sleep(3_000);
+
+        assertThat(MiniCluster.texts(nodes.held(owner, StrayWrites.keyOfCopy(KEY, DOT, nodes.ring))))
+                .containsExactly("stray");
     }
 
     @Test
