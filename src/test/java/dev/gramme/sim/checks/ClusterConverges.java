@@ -123,7 +123,7 @@ public final class ClusterConverges {
         for (int partition = 0; partition < settled.partitions(); partition++) {
             List<NodeId> owners = new ArrayList<>(settled.owners(partition));
             owners.removeAll(cluster.pool().destroyed());
-            if (owners.isEmpty()) {
+            if (owners.isEmpty() || isMoving(partition)) {
                 continue;
             }
             NodeId first = owners.getFirst();
@@ -140,6 +140,12 @@ public final class ClusterConverges {
                 }
             }
         }
+    }
+
+    /** Anti-entropy leaves out a partition that a ring change moves, also while that waits for a dead member. */
+    private boolean isMoving(int partition) {
+        return cluster.serving().stream()
+                .anyMatch(process -> process.topology().quorums(partition).size() > 1);
     }
 
     private static SortedMap<Key, VersionSet> onlyIn(
