@@ -18,6 +18,8 @@ public enum Feature {
     SHORT_MEMORIES,
     /** Before the faults begin, the busiest keys see dozens of actors and forget most of their changes. */
     AGED_KEYS,
+    /** A client with the default settings reads and writes at a fixed rate. */
+    STEADY_CLIENT,
     /** Pages and batches hold a few keys. */
     SMALL_PAGES,
     BACKGROUND_DELETES,

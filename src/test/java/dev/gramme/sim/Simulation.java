@@ -18,6 +18,7 @@ import dev.gramme.sim.checks.history.Checker;
 import dev.gramme.sim.checks.history.DotsAreUnique;
 import dev.gramme.sim.clients.AgingClient;
 import dev.gramme.sim.clients.FinalReads;
+import dev.gramme.sim.clients.SteadyClient;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.faults.Fault;
@@ -140,6 +141,7 @@ public final class Simulation {
         Optional<OnlyStrayWritesAreSaved> strayWrites = EmptiedBucket.begin(cluster);
         traffic.beginRecreatingTables();
         faultInjector.begin();
+        SteadyClient.begin(cluster);
         advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
         if (awaited != null && reportsEarly(awaited)) {
             return;

@@ -116,6 +116,7 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, SHORT_MEMORIES, SMALL_PAGES -> 0.4;
             case LATE_TIMERS -> 0.6;
+            case STEADY_CLIENT -> 0.9;
             case RARE_TICKS, FEW_PARTITIONS -> 0.8;
             case TINY_QUEUES -> 0.04;
             default -> usual;
@@ -183,7 +184,7 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, LATE_TIMERS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS ->
                 Formats.FIRST;
-            case RARE_TICKS, FEW_PARTITIONS, STRICT_BUCKETS, AGED_KEYS -> Formats.FIRST;
+            case RARE_TICKS, FEW_PARTITIONS, STRICT_BUCKETS, AGED_KEYS, STEADY_CLIENT -> Formats.FIRST;
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;
