@@ -21,7 +21,6 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.model.version.Now;
 import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ShardMessage;
@@ -104,7 +103,10 @@ class UnconfirmedTimeTest {
         nodes.bucket(KEY.bucket(), ConflictPolicy.MERGE);
         writeAndLetExpire(increment("first"));
         assertThat(nodes.puts.get(nodes.send(leader, increment("second"))))
-                .isEqualTo(new PutOutcome.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED));
+                .isInstanceOfSatisfying(PutOutcome.Failed.class, failed -> {
+                    assertThat(failed.failure()).isEqualTo(Failure.UNAVAILABLE);
+                    assertThat(failed.detail()).containsPattern("have not confirmed n\\d's clock");
+                });
 
         confirmAllBut(other);
         assertThat(nodes.puts.get(nodes.send(leader, increment("second")))).isInstanceOf(PutOutcome.Written.class);
