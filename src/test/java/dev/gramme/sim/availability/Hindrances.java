@@ -4,9 +4,11 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
+import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.disk.SimDisk;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
@@ -104,6 +106,7 @@ final class Hindrances {
         NodeId id = node.id();
         ClusterView view = node.process().view();
         addIf(!view.takesRequests(id) || !view.serves(asked.node()), node, Excuse.NOT_IN_RING);
+        addIf(hasForgottenPurge(node), node, Excuse.NODE_RETURNING);
         if (request.options().strict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
@@ -120,6 +123,19 @@ final class Hindrances {
                     || (!now.isConfirmed() && Bucket.hasDocuments(request.key()));
             addIf(mayRefuse && !recoveries.mustBeConfirmed(id), node, Excuse.CLOCK_WITHOUT_WITNESS);
         }
+    }
+
+    /** Others refuse the versions and answers of a disk from before a purge, which may hold deleted values. */
+    private boolean hasForgottenPurge(SimNode node) {
+        if (!cluster.history().losses().hasLostData(node.id()) || recoveries.mustBeConfirmed(node.id())) {
+            return false;
+        }
+        DiskContents own = node.disk().durable();
+        int partition = request.partition();
+        PurgeFence known = PurgeFence.max(own.promisedFence(partition), own.purgedFence(partition));
+        return cluster.nodes().stream()
+                .anyMatch(
+                        other -> other.disk().visible().promisedFence(partition).isNewerThan(known));
     }
 
     /** A joining node stores nothing until every member has told it which tombstones were purged. */

@@ -22,7 +22,7 @@ public record Holdings(@Nullable Map<Key, CausalContext> contexts) {
                 || held.contexts.getOrDefault(key, CausalContext.EMPTY).covers(dot);
     }
 
-    /** Selects the disks that held what an attempt wrote. Without an acknowledgement, that is any version of the key. */
+    /** Selects the disks that held what an attempt wrote. If its dot is unknown, any version of the key counts. */
     public static Predicate<Holdings> withWrite(Key key, Write.Attempt attempt) {
         return attempt.outcome() instanceof PutOutcome.Written written ? withVersion(key, written.dot()) : withKey(key);
     }

@@ -197,6 +197,11 @@ public final class Losses {
                 .toList();
     }
 
+    /** Whether the node has ever lost durable data, or its place in the ring. */
+    public boolean hasLostData(NodeId node) {
+        return losses.stream().anyMatch(loss -> loss.node.equals(node) && loss.kind != Kind.UNSYNCED_WRITES);
+    }
+
     public boolean anyDiskLost() {
         return lostDisks(any -> true, 0, Long.MAX_VALUE) > 0;
     }
