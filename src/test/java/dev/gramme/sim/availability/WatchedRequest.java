@@ -121,7 +121,7 @@ public final class WatchedRequest {
         if (isCrowded()) {
             return Excuse.OVERLOADED;
         }
-        if (wasCalledInvalid) {
+        if (wasCalledInvalid && request.isPut()) {
             return Excuse.WRITE_REFUSED;
         }
         if (outlastsPauses()) {

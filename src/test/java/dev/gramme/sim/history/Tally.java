@@ -73,11 +73,6 @@ public final class Tally {
         }
     }
 
-    /** Returns the share of the plain puts or of the gets that had to succeed, whichever is lower. */
-    public double guaranteedShare() {
-        return Math.min(puts.judgedShare(), gets.judgedShare());
-    }
-
     public long judgedBy(Class<?> checker) {
         return of(checker).judged;
     }
