@@ -179,8 +179,8 @@ enum Mutant {
             "network splits and isolated nodes", StrictReadsSeeWrites.class, RequestMutants.ReadsOneReplica::new),
     USES_NO_FALLBACKS("crashes", ReachableQuorumsSucceed.class, RequestMutants.UsesNoFallbacks::new),
     AWAITS_VERDICT_ON_SUSPECTS(
-            "crashes + CLEAN_RESTART", ReachableQuorumsSucceed.class, FailoverMutants.AwaitsVerdictOnSuspects::new),
-    REPLACES_NO_SILENT_REPLICA("crashes", ReachableQuorumsSucceed.class, FailoverMutants.ReplacesNoSilentReplica::new),
+            "crashes + CLEAN_RESTART", ReachableQuorumsSucceed.class, MemberMutants.AwaitsVerdictOnSuspects::new),
+    REPLACES_NO_SILENT_REPLICA("crashes", ReachableQuorumsSucceed.class, MemberMutants.ReplacesNoSilentReplica::new),
     REPORTS_INDETERMINATE_AS_FAILED(
             "network splits and isolated nodes",
             FailedWritesNeverAppear.class,
