@@ -3,6 +3,7 @@ package dev.gramme.sim.changes;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import java.util.ArrayList;
@@ -61,9 +62,10 @@ public final class OnlyStrayWritesAreSaved {
     }
 
     private @Nullable Excuse excuseForLoss(Acknowledged write, int copies) {
+Key copy = StrayWrites.keyOfCopy(write.key, write.value, cluster.rings().settled());
         return cluster.history()
                 .losses()
-                .excuseForMissing(copies, write.beganNanos, write.answeredNanos, Long.MAX_VALUE);
+                .excuseForMissing(Holdings.withAnyKey(key -> key.equals(write.key) || key.equals(copy)), copies, write.beganNanos, write.answeredNanos, Long.MAX_VALUE);
     }
 
     private boolean isBroken(boolean holds, @Nullable Excuse excuse) {

@@ -20,6 +20,7 @@ import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Shard;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.Feature;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
@@ -154,7 +155,7 @@ public final class StreamsShowEveryChange {
                                         getClass(),
                                         cluster.history()
                                                 .losses()
-                                                .excuseForMissing(
+                                                .excuseForMissing(Holdings.withVersion(event.key(), write.dot), 
                                                         copiesOf(write), write.sentNanos, write.nanos, Long.MAX_VALUE))
                         && !value.replicaState()
                                 .context()

@@ -18,6 +18,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -178,7 +179,7 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
         if (Bucket.isStrong(write.key) && losses.excuseForStrongKey(write.key) instanceof Excuse lostVotes) {
             return lostVotes;
         }
-        return losses.excuseForMissing(
+        return losses.excuseForMissing(Holdings.withKey(write.key), 
                 write.majority > 0 ? write.majority : write.w, write.askedNanos, write.answeredNanos, nowNanos());
     }
 

@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Dot;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -88,7 +89,7 @@ public final class LocalWritesStayReadable extends LiveChecker {
                 .toList();
         if (judges(cluster.history()
                         .losses()
-                        .excuseForMissing(write.w, write.askedNanos, write.answeredNanos, nowNanos()))
+                        .excuseForMissing(Holdings.withVersion(write.key, write.dot), write.w, write.askedNanos, write.answeredNanos, nowNanos()))
                 && 2 * without.size() > near.size()) {
             addFinding(write.dot + " of " + write.key + " was acknowledged by " + write.asked
                     + ", but of its site's owners " + near + " in ring " + ring.version() + ", " + without

@@ -22,6 +22,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.table.ItemRouting;
 import dev.gramme.protocol.transaction.Transaction;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -178,7 +179,7 @@ final class ItemRequest {
         History history = cluster.history();
         if (table.isAlwaysWritable()) {
             return history.losses()
-                    .excuseForMissing(
+                    .excuseForMissing(Holdings.withKey(key), 
                             copies(),
                             beganNanos,
                             answeredNanos,

@@ -17,7 +17,7 @@ import java.util.Optional;
  * restore merges and does not overwrite, so neither is a failure, but both are reported to the operator.
  */
 public record KeptValue(Key key, Reason reason) {
-    /** What the key shows. */
+    /** The state of the key after the restore. */
     public enum Reason {
         /** A write that the backup lacks. */
         NEWER,

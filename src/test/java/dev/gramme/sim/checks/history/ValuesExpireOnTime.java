@@ -3,6 +3,7 @@ package dev.gramme.sim.checks.history;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
@@ -105,7 +106,7 @@ public final class ValuesExpireOnTime implements Checker {
         long endMillis = endMillis(renewal.invokedNanos(), renewal.ttlSeconds())
                 + aheadMillis(renewal, history.times()).min().orElse(0);
         Excuse loss = history.losses()
-                .excuseForMissing(
+                .excuseForMissing(Holdings.withKey(read.key()), 
                         Math.min(2, history.replicas()),
                         renewal.invokedNanos(),
                         renewal.answeredNanos(),
