@@ -17,7 +17,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Lets a fifth node join the ring of a {@link MemoryNode}. */
+/** Lets a fifth node join the ring of a {@link ScriptedNode}. */
 public final class Growth {
     private static final NodeId JOINING = new NodeId("n5");
 

@@ -22,7 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The ring of a {@link MemoryNode}. Tests set its state, and see the commands that it received. */
+/** The ring of a {@link ScriptedNode}. Tests set its state, and see the commands that it received. */
 public final class MemoryRing {
     private final NodeId self;
     private final Ring first;

@@ -1,6 +1,8 @@
 package dev.gramme.http;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.greaterThan;
@@ -11,6 +13,7 @@ import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.runtime.beans.LocalNode.NodeState;
 import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.response.ValidatableResponse;
+import io.vertx.core.json.JsonObject;
 import jakarta.inject.Inject;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +24,7 @@ class ProbesTest {
     private static final String READY = "checks.find { it.name == 'sloppy quorum' }.data.";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
@@ -37,7 +40,7 @@ class ProbesTest {
         probe("live").statusCode(200);
         probe("started").statusCode(200);
         probe("ready").statusCode(200).body(READY + "partitionsBelowW", equalTo(0));
-        probe("group/cluster").statusCode(200).body("checks[0].data.members", equalTo(4));
+        probe("group/cluster").statusCode(200).body(field("checks[0].data.members", equalTo(4)));
     }
 
     @Test
@@ -47,8 +50,8 @@ class ProbesTest {
         probe("ready").statusCode(200).body(READY + "down", equalTo("n2"));
         probe("group/cluster")
                 .statusCode(503)
-                .body("checks[0].data.down", equalTo("n2"))
-                .body("checks[0].data.partitionsBelowN", greaterThan(0));
+                .body(field("checks[0].data.down", equalTo("n2")))
+                .body(field("checks[0].data.partitionsBelowN", greaterThan(0)));
     }
 
     @Test
@@ -66,13 +69,13 @@ class ProbesTest {
     void one_full_disk_fails_the_cluster_group_but_leaves_a_node_ready() {
         node.liveness("n2", new Liveness(Liveness.State.UP, false));
         probe("ready").statusCode(200);
-        probe("group/cluster").statusCode(503).body("checks[0].data.readOnly", equalTo("n2"));
+        probe("group/cluster").statusCode(503).body(field("checks[0].data.readOnly", equalTo("n2")));
     }
 
     @Test
     void the_cluster_group_names_suspects() {
         node.liveness("n4", new Liveness(Liveness.State.SUSPECT, true));
-        probe("group/cluster").body("checks[0].data.suspects", equalTo("n4"));
+        probe("group/cluster").body(field("checks[0].data.suspects", equalTo("n4")));
     }
 
     @Test
@@ -104,7 +107,9 @@ class ProbesTest {
         probe("live").statusCode(200);
         probe("started").statusCode(200);
         probe("ready").statusCode(503).body(READY + "inRing", equalTo(false));
-        given().get("/v1/cluster/status").then().body("standing", containsString("is not a member and stores nothing"));
+        given().get("/v1/cluster/status")
+                .then()
+                .body(field("standing", containsString("is not a member and stores nothing")));
     }
 
     @Test
@@ -114,7 +119,7 @@ class ProbesTest {
         probe("started").statusCode(503);
         probe("ready").statusCode(503);
         probe("group/cluster").statusCode(503);
-        given().get("/v1/cluster/status").then().body("standing", containsString("is looking for its cluster"));
+        given().get("/v1/cluster/status").then().body(field("standing", containsString("is looking for its cluster")));
     }
 
     @Test
@@ -124,14 +129,14 @@ class ProbesTest {
         node.ring().standing("n3", MemberDescriptor.Standing.LEAVING_FOR_RESTART);
         probe("group/cluster")
                 .statusCode(503)
-                .body("checks[0].data.down", equalTo("n2,n3"))
-                .body("checks[0].data.restarting", equalTo("n3"));
+                .body(field("checks[0].data.down", equalTo("n2,n3")))
+                .body(field("checks[0].data.restarting", equalTo("n3")));
     }
 
     @Test
     void a_stuck_loop_fails_live() {
         node.state(new NodeState(true, false, false, true, "loop 1 stuck for 31 s"));
-        probe("live").statusCode(503).body("checks[0].data.detail", equalTo("loop 1 stuck for 31 s"));
+        probe("live").statusCode(503).body(field("checks[0].data.detail", equalTo("loop 1 stuck for 31 s")));
     }
 
     @Test
@@ -149,8 +154,9 @@ class ProbesTest {
 
     @Test
     void every_operation_is_described() {
-        ValidatableResponse described =
-                given().accept("application/json").get("/q/openapi").then().statusCode(200);
+        JsonObject paths = new JsonObject(
+                        given().accept("application/json").get("/q/openapi").asString())
+                .getJsonObject("paths");
         String[] operations = {
             "/v1/kv/{bucket}/{key} get head put patch delete",
             "/v1/kv/{bucket}/{key}/{sort} get head put patch delete",
@@ -208,11 +214,12 @@ class ProbesTest {
         for (String line : operations) {
             String[] words = line.split(" ");
             for (int i = 1; i < words.length; i++) {
-                String at = "paths.'" + words[0] + "'." + words[i];
-                described.body(at + ".summary.length()", greaterThan(5)).body(at + ".responses.size()", greaterThan(1));
+                JsonObject operation = paths.getJsonObject(words[0]).getJsonObject(words[i]);
+                assertThat(operation.getString("summary")).as(line).hasSizeGreaterThan(5);
+                assertThat(operation.getJsonObject("responses").size()).as(line).isGreaterThan(1);
             }
         }
-        described.body("paths.size()", equalTo(operations.length));
+        assertThat(paths.size()).isEqualTo(operations.length);
         given().get("/q/swagger-ui/").then().statusCode(200);
     }
 
@@ -220,6 +227,6 @@ class ProbesTest {
     void a_node_that_rebuilds_damaged_files_is_ready_but_fails_the_cluster_group() {
         node.partitionsIncomplete(3);
         probe("ready").statusCode(200);
-        probe("group/cluster").statusCode(503).body("checks[0].data.partitionsLacking", equalTo(3));
+        probe("group/cluster").statusCode(503).body(field("checks[0].data.partitionsLacking", equalTo(3)));
     }
 }

@@ -27,7 +27,6 @@ import dev.gramme.runtime.InProcessNode;
 import dev.gramme.runtime.ServingNode;
 import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.settings.NodeConfig;
-import dev.gramme.testing.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quarkus.vertx.http.runtime.filters.Filters;
@@ -68,21 +67,7 @@ public final class RestServer implements AutoCloseable {
                         .toCompletableFuture()
                         .join()
                         .actualPort();
-        Map<String, String> settings = Map.of(
-                "node-id",
-                "n1",
-                "replicas",
-                "1",
-                "partitions",
-                "8",
-                "loops",
-                "2",
-                "data",
-                directory.toString(),
-                "bridge",
-                "127.0.0.1:" + FreePorts.next());
-        NodeConfig config = new NodeConfig(setting ->
-                NodeConfig.Given.of(flags.getOrDefault(setting.name(), settings.get(setting.name())), "test"));
+        NodeConfig config = InProcessNode.alone(directory, flags);
         node = new InProcessNode(config, address, vertx, meters);
         node.awaitReady();
         addRoutes(router, config);

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The members around a {@link MemoryNode}, none of which sends a report. */
+/** The members around a {@link ScriptedNode}, none of which sends a report. */
 @Mock
 @ApplicationScoped
 public class SilentMembers implements ClusterReports {

@@ -3,6 +3,7 @@ package dev.gramme.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
@@ -17,17 +18,23 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.beans.TransactionCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
+import dev.gramme.runtime.loops.LoopWrites;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.runtime.traffic.ClusterTop;
+import dev.gramme.storage.NodeStorage;
+import dev.gramme.testing.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,6 +65,24 @@ public final class InProcessNode implements LocalNode, ServingNode, AutoCloseabl
                 new NodeMetrics(meters),
                 new LoadMeters(meters),
                 (reason, cause) -> stopReasons.add(reason + ": " + cause));
+    }
+
+    /** The settings of a small node that is a cluster of its own, unless {@code flags} says otherwise. */
+    public static NodeConfig alone(Path directory, Map<String, String> flags) {
+        Map<String, String> settings =
+                new HashMap<>(Map.of("node-id", "n1", "replicas", "1", "partitions", "8", "loops", "2"));
+        settings.put("data", directory.toString());
+        settings.put("bridge", "127.0.0.1:" + FreePorts.next());
+        settings.putAll(flags);
+        return new NodeConfig(setting -> NodeConfig.Given.of(settings.get(setting.name()), "test"));
+    }
+
+    public NodeStorage storage() {
+        return node.parts.storage;
+    }
+
+    public void persist(List<Mutation> mutations) {
+        LoopWrites.persist(node.parts.loops, storage(), mutations);
     }
 
     /** Begins to read the size that the setting "follow" names. */

@@ -3,7 +3,7 @@ package dev.gramme.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ScriptedNode;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
@@ -22,7 +22,7 @@ class StorageMetricsTest {
     void the_end_of_the_last_complete_scrub_is_unix_time_in_seconds() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (NodeStorage storage = NodeStorage.open(Fixture.settings(directory))) {
-            new StorageMetrics(storage, new MemoryNode(), new NodeMetrics(registry)).register();
+            new StorageMetrics(storage, new ScriptedNode(), new NodeMetrics(registry)).register();
             Gauge complete = registry.get("gramme.scrub.last.complete.seconds").gauge();
             assertThat(complete.value()).isZero();
 

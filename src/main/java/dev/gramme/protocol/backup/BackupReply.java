@@ -40,7 +40,7 @@ public record BackupReply(
                 : this;
     }
 
-    static BackupReply refused(ReplicaStatus status) {
+    public static BackupReply refused(ReplicaStatus status) {
         return new BackupReply(
                 status,
                 CopyState.UNCHECKED,

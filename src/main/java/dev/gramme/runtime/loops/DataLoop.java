@@ -65,7 +65,7 @@ public final class DataLoop implements AutoCloseable {
     private final DataPlane plane;
     private final NodeStorage storage;
     private final LoopEnvironment environment;
-    private final SerialLoop loop;
+    final SerialLoop loop;
     private final LoopTraffic traffic;
     private final PendingAnswers pending;
 

@@ -19,8 +19,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Access keys that a test chooses, for a server with the {@link AccessFilter} alone. */
-record FixedKeys(Supplier<AccessKeyTable> keys, long clockDoubtMillis) implements AccessKeys {
-    FixedKeys(Supplier<AccessKeyTable> keys) {
+public record FixedKeys(Supplier<AccessKeyTable> keys, long clockDoubtMillis) implements AccessKeys {
+    public FixedKeys(Supplier<AccessKeyTable> keys) {
         this(keys, 0);
     }
 

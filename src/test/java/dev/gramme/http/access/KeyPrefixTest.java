@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Permission;
 import dev.gramme.runtime.security.NewKeyFile;
@@ -19,7 +19,6 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.URL;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -29,7 +28,7 @@ class KeyPrefixTest {
     private static final String ALLOWED = "only for keys that begin with alice-";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;
@@ -37,7 +36,7 @@ class KeyPrefixTest {
     @BeforeEach
     void fill() throws IOException {
         node.reset();
-        node.accessKeys(node.table().with(NewKeyFile.key(Grant.everything("admin"), secret("admin"), 0)));
+        node.install(NewKeyFile.key(Grant.everything("admin"), secret("admin"), 0));
         JsonObject key = new JsonObject()
                 .put("name", "alice")
                 .put("rights", List.of("read", "write"))
@@ -54,12 +53,6 @@ class KeyPrefixTest {
     }
 
     private String alice = "";
-
-    /** Other test classes share the node. */
-    @AfterEach
-    void open() {
-        node.reset();
-    }
 
     private static String secret(String name) {
         return "secret-of-" + name + "-" + "x".repeat(32);
@@ -156,7 +149,7 @@ class KeyPrefixTest {
 
     @Test
     void the_first_part_of_a_record_decides() throws IOException {
-        node.set(node.properties("carts").withRecords()).await().indefinitely();
+        node.set(node.real().buckets().properties("carts").withRecords());
         assertAllowed(204, "PUT", "/v1/kv/carts/alice-1/bob-1");
         assertAllowed(200, "GET", "/v1/kv/carts/alice-1/?reverse=true");
         assertAllowed(202, "DELETE", "/v1/kv/carts/alice-1/?all=true");
@@ -189,7 +182,7 @@ class KeyPrefixTest {
     @Test
     void one_who_only_writes_learns_nothing_by_a_prefix() throws IOException {
         Grant sensor = new Grant("sensor", List.of(Permission.WRITE), List.of("carts/alice-*"));
-        node.accessKeys(node.table().with(NewKeyFile.key(sensor, secret("sensor"), 0)));
+        node.install(NewKeyFile.key(sensor, secret("sensor"), 0));
         assertEquals(204, ask("sensor", "PUT", "/v1/kv/carts/alice-9", "v").status());
         assertEquals(
                 403,
@@ -202,7 +195,7 @@ class KeyPrefixTest {
     @Test
     void one_who_only_writes_changes_documents_without_seeing_them() throws IOException {
         Grant sensor = new Grant("sensor", List.of(Permission.WRITE), List.of("profiles"));
-        node.accessKeys(node.table().with(NewKeyFile.key(sensor, secret("sensor"), 0)));
+        node.install(NewKeyFile.key(sensor, secret("sensor"), 0));
         ask("admin", "PUT", "/v1/buckets/profiles", "{\"conflictPolicy\":\"merge\"}", "Content-Type: application/json");
         String path = "/v1/kv/profiles/ann";
         ask("admin", "PUT", path, "{\"name\":\"Ann\",\"visits\":1}", "Gramme-Ttl: 60");
@@ -228,7 +221,7 @@ class KeyPrefixTest {
     @Test
     void a_key_for_a_prefix_of_buckets_lists_those_and_no_others() throws IOException {
         Grant grant = new Grant("team", List.of(Permission.READ), List.of("cart*", "team"));
-        node.accessKeys(node.table().with(NewKeyFile.key(grant, secret("team"), 0)));
+        node.install(NewKeyFile.key(grant, secret("team"), 0));
         for (String bucket : List.of("cars", "cart", "caru", "teams")) {
             ask("admin", "PUT", "/v1/kv/" + bucket + "/k", "v");
         }

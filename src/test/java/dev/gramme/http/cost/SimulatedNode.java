@@ -1,6 +1,9 @@
 package dev.gramme.http.cost;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ScriptedNode;
+import dev.gramme.http.access.FixedKeys;
+import dev.gramme.http.rest.kv.MiniClusterBuckets;
+import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
@@ -53,8 +56,7 @@ final class SimulatedNode implements ServingNode, RequestCoordinator, Buckets, C
     private final SimNode node;
     private final Context eventLoop;
 
-    /** Supplies the beans that need no cluster. */
-    private final MemoryNode standIn = new MemoryNode() {
+    private final ScriptedNode standIn = new ScriptedNode() {
         @Override
         public synchronized ClusterView view() {
             return SimulatedNode.this.view();
@@ -122,12 +124,12 @@ final class SimulatedNode implements ServingNode, RequestCoordinator, Buckets, C
 
     @Override
     public AccessKeys accessKeys() {
-        return standIn;
+        return new FixedKeys(() -> AccessKeyTable.OPEN);
     }
 
     @Override
     public VectorClocks contexts() {
-        return standIn;
+        return new MiniClusterBuckets();
     }
 
     @Override

@@ -30,7 +30,6 @@ import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
-import dev.gramme.testing.FreePorts;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.smallrye.mutiny.Uni;
@@ -86,8 +85,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    private final Map<String, String> settings = new HashMap<>(
-            Map.of("node-id", "n1", "replicas", "1", "partitions", "8", "loops", "2", "dynamodb", "true"));
+    private final Map<String, String> settings = new HashMap<>(Map.of("dynamodb", "true"));
     private final Deque<Executable> toClose = new ArrayDeque<>();
     private final AuditLog auditLog = new AuditLog();
     private final MeterRegistry meters = new SimpleMeterRegistry();
@@ -163,8 +161,7 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
                 + await(vertx.createHttpServer().requestHandler(router).listen(0, "127.0.0.1"))
                         .actualPort();
 
-        with("data", directory.resolve("data").toString()).with("bridge", "127.0.0.1:" + FreePorts.next());
-        NodeConfig config = new NodeConfig(setting -> NodeConfig.Given.of(settings.get(setting.name()), "test"));
+        NodeConfig config = InProcessNode.alone(directory.resolve("data"), settings);
 
         node = new InProcessNode(config, address, vertx, meters);
         toClose.push(node::close);

@@ -2,7 +2,7 @@ package dev.gramme.http.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ScriptedNode;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Objection;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ReadyCheckTest {
-    private final MemoryNode node = new MemoryNode();
+    private final ScriptedNode node = new ScriptedNode();
     private final SortedMap<NodeId, Optional<NodeLoad>> reports = new TreeMap<>();
     private final ReadyCheck check =
             new ReadyCheck(node, node, node, () -> Uni.createFrom().item(reports));

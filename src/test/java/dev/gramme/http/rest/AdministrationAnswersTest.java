@@ -3,10 +3,11 @@ package dev.gramme.http.rest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.http.Growth;
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.message.StagedChange;
 import io.quarkus.test.common.http.TestHTTPResource;
@@ -29,7 +30,7 @@ class AdministrationAnswersTest {
     private static final Path EXPECTED = Path.of("src/test/resources/rest/answers.txt");
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;
@@ -38,7 +39,8 @@ class AdministrationAnswersTest {
 
     @BeforeEach
     void reset() {
-        node.reset();
+        node.resetWithReplicas(3);
+        node.setFences(PurgeFence.of(7), PurgeFence.NONE);
         node.ring().plan(Growth.plan(node.ring()));
     }
 
@@ -57,10 +59,12 @@ class AdministrationAnswersTest {
         ask("PUT", "/v1/buckets/b", "{\"w\":3,\"resolve\":\"latest\",\"conflictPolicy\":\"last-write-wins\"}");
         ask("PUT", "/v1/buckets/b", "{\"bucket\":\"other\",\"n\":9,\"ttlSeconds\":60}");
         ask("GET", "/v1/backup");
-        RawHttp.ask(server, "PUT", "/v1/kv/carts/%FF", "Gramme-Ttl: 60", "Gramme-Meta-Shelf: 7", "Content-Encoding: x");
-        RawHttp.ask(server, "PUT", "/v1/kv/carts/%FF", "Content-Type: text/plain");
-        ask("GET", "/v1/kv/carts/%FF");
+        RawHttp.ask(
+                server, "PUT", "/v1/kv/carts/%FF?w=1", "Gramme-Ttl: 60", "Gramme-Meta-Shelf: 7", "Content-Encoding: x");
+        RawHttp.ask(server, "PUT", "/v1/kv/carts/%FF?w=1", "Content-Type: text/plain");
+        ask("GET", "/v1/kv/carts/%FF?r=1");
         node.liveness("n2", Liveness.DOWN);
+        node.requests().explainAsDown("n2");
         ask("GET", "/v1/explain/carts/%FF");
         ask("GET", "/v1/explain/carts/none");
     }
@@ -114,6 +118,6 @@ class AdministrationAnswersTest {
                 .replaceAll("\"context\":\"[^\"]+\"", "\"context\":\"CONTEXT\"")
                 .replaceAll("\"format\":[0-9]+", "\"format\":NUMBER")
                 .replaceAll("\"timeMillis\":[0-9]+,\"keyBytes", "\"timeMillis\":NUMBER,\"keyBytes")
-                .replaceAll("ace0(\":|:)[0-9]+", "ace0$1COUNTER");
+                .replaceAll("\"[0-9a-f]{10,16}(\":|:)[0-9]+", "\"ACTOR$1COUNTER");
     }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.ring.Key;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -30,7 +30,7 @@ class BodyTest {
     private static final int MAX = 1024 * 1024;
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @Inject
     MeterRegistry registry;
@@ -47,7 +47,8 @@ class BodyTest {
     void a_value_over_the_limit_is_a_413_and_the_connection_stays_usable() throws IOException {
         try (RawHttp http = new RawHttp(server)) {
             assertEquals(204, http.send("PUT", "/v1/kv/b/k", "x".repeat(MAX)).status());
-            assertEquals(MAX, Actions.contentOf(node.lastPut()).value().size());
+            assertEquals(
+                    MAX, Actions.contentOf(node.requests().lastPut()).value().size());
             RawHttp.Answer refused = http.send("PUT", "/v1/kv/b/large", "x".repeat(MAX + 1));
             assertEquals(413, refused.status());
             assertTrue(refused.isProblem("value-too-large"), refused::text);
@@ -98,7 +99,9 @@ class BodyTest {
                     + "de\r\n"
                     + "0\r\n\r\n");
             assertEquals(204, http.read().status());
-            assertEquals("abcde", Actions.contentOf(node.lastPut()).value().text());
+            assertEquals(
+                    "abcde",
+                    Actions.contentOf(node.requests().lastPut()).value().text());
             http.write("PUT /v1/kv/b/k HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
             String piece = "10000\r\n" + "y".repeat(0x10000) + "\r\n";
             for (int i = 0; i < 17; i++) {
@@ -163,10 +166,10 @@ class BodyTest {
     void a_request_ends_when_its_client_disconnects() throws IOException {
         Timer ended = registry.get("gramme.request").tag("operation", "put").timer();
         long before = ended.count();
-        node.holdPuts(new CompletableFuture<>());
+        node.requests().holdPuts(new CompletableFuture<>());
         try (RawHttp http = new RawHttp(server)) {
             http.write("PUT /v1/kv/b/k HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\n\r\nv");
-            Awaitility.await().until(() -> node.heldPuts() == 1);
+            Awaitility.await().until(() -> node.requests().heldPuts() == 1);
         }
         Awaitility.await().until(() -> ended.count() > before);
     }

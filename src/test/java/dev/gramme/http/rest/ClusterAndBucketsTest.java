@@ -1,5 +1,6 @@
 package dev.gramme.http.rest;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.config;
 import static io.restassured.RestAssured.given;
 import static io.restassured.config.DecoderConfig.decoderConfig;
@@ -12,7 +13,7 @@ import static org.hamcrest.Matchers.not;
 import static org.hamcrest.Matchers.nullValue;
 import static org.hamcrest.Matchers.startsWith;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.ring.Liveness;
 import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.response.ValidatableResponse;
@@ -26,11 +27,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuarkusTest
 class ClusterAndBucketsTest {
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
-        node.reset();
+        node.resetWithReplicas(3);
     }
 
     @Test
@@ -39,11 +40,11 @@ class ClusterAndBucketsTest {
                 .then()
                 .statusCode(200)
                 .contentType("application/json")
-                .body("bucket", equalTo("b"))
-                .body("conflictPolicy", equalTo("siblings"))
-                .body("n", equalTo(3))
-                .body("r", equalTo(2))
-                .body("w", equalTo(2));
+                .body(field("bucket", equalTo("b")))
+                .body(field("conflictPolicy", equalTo("siblings")))
+                .body(field("n", equalTo(3)))
+                .body(field("r", equalTo(2)))
+                .body(field("w", equalTo(2)));
     }
 
     @Test
@@ -53,9 +54,9 @@ class ClusterAndBucketsTest {
                 .put("/v1/buckets/b")
                 .then()
                 .statusCode(200)
-                .body("conflictPolicy", equalTo("last-write-wins"))
-                .body("r", equalTo(2))
-                .body("w", equalTo(3));
+                .body(field("conflictPolicy", equalTo("last-write-wins")))
+                .body(field("r", equalTo(2)))
+                .body(field("w", equalTo(3)));
         given().contentType("application/json")
                 .body("{\"r\":1}")
                 .put("/v1/buckets/b")
@@ -63,29 +64,32 @@ class ClusterAndBucketsTest {
                 .statusCode(200);
         given().get("/v1/buckets/b")
                 .then()
-                .body("conflictPolicy", equalTo("last-write-wins"))
-                .body("r", equalTo(1));
+                .body(field("conflictPolicy", equalTo("last-write-wins")))
+                .body(field("r", equalTo(1)));
     }
 
     @Test
     void quorums_are_defaults_until_they_are_chosen_and_after_a_reset() {
         String read = setBucket("{\"ttlSeconds\":9}").extract().asString();
-        setBucket(read).body("chosenQuorums", equalTo(null));
-        setBucket(read.replace("\"w\":2", "\"w\":3")).body("chosenQuorums", equalTo(List.of("w")));
-        setBucket("{\"r\":2}").body("chosenQuorums", equalTo(List.of("r", "w")));
-        setBucket("{\"w\":0}").body("chosenQuorums", equalTo(List.of("r"))).body("w", equalTo(2));
+        setBucket(read).body(field("chosenQuorums", equalTo(null)));
+        setBucket(read.replace("\"w\":2", "\"w\":3")).body(field("chosenQuorums", equalTo(List.of("w"))));
+        setBucket("{\"r\":2}").body(field("chosenQuorums", equalTo(List.of("r", "w"))));
+        setBucket("{\"w\":0}")
+                .body(field("chosenQuorums", equalTo(List.of("r"))))
+                .body(field("w", equalTo(2)));
     }
 
     @Test
     void the_answer_names_the_indexes_that_a_change_has_dropped() {
-        setBucket("{\"indexes\":{\"city\":[\"/city\"],\"due\":[\"/due\"]}}").body("droppedIndexes", equalTo(null));
-        setBucket("{\"r\":1}").body("droppedIndexes", equalTo(null));
+        setBucket("{\"indexes\":{\"city\":[\"/city\"],\"due\":[\"/due\"]}}")
+                .body(field("droppedIndexes", equalTo(null)));
+        setBucket("{\"r\":1}").body(field("droppedIndexes", equalTo(null)));
         String answer = setBucket("{\"indexes\":{\"city\":[\"/town\"]}}")
-                .body("droppedIndexes", equalTo(List.of("due")))
+                .body(field("droppedIndexes", equalTo(List.of("due"))))
                 .extract()
                 .asString();
-        setBucket(answer).body("droppedIndexes", equalTo(null));
-        setBucket("{\"indexes\":null}").body("droppedIndexes", equalTo(List.of("city")));
+        setBucket(answer).body(field("droppedIndexes", equalTo(null)));
+        setBucket("{\"indexes\":null}").body(field("droppedIndexes", equalTo(List.of("city"))));
     }
 
     private static ValidatableResponse setBucket(String json) {
@@ -103,11 +107,11 @@ class ClusterAndBucketsTest {
                 .put("/v1/buckets/b")
                 .then()
                 .statusCode(200)
-                .body("conflictPolicy", equalTo("merge"));
+                .body(field("conflictPolicy", equalTo("merge")));
         given().get("/v1/buckets/b")
                 .then()
-                .body("conflictPolicy", equalTo("merge"))
-                .body("resolve", equalTo("siblings"));
+                .body(field("conflictPolicy", equalTo("merge")))
+                .body(field("resolve", equalTo("siblings")));
     }
 
     @ParameterizedTest
@@ -138,8 +142,8 @@ class ClusterAndBucketsTest {
                 .then()
                 .statusCode(400)
                 .contentType("application/problem+json")
-                .body("type", equalTo("urn:gramme:problem:bad-body"));
-        given().get("/v1/buckets/b").then().body("r", equalTo(2));
+                .body(field("type", equalTo("urn:gramme:problem:bad-body")));
+        given().get("/v1/buckets/b").then().body(field("r", equalTo(2)));
     }
 
     @Test
@@ -155,7 +159,10 @@ class ClusterAndBucketsTest {
                 .put("/v1/buckets/b")
                 .then()
                 .statusCode(413);
-        given().get("/v1/buckets/b~").then().statusCode(400).body("type", equalTo("urn:gramme:problem:bad-bucket"));
+        given().get("/v1/buckets/b~")
+                .then()
+                .statusCode(400)
+                .body(field("type", equalTo("urn:gramme:problem:bad-bucket")));
     }
 
     /** Else all but one of the background deletes would be lost. */
@@ -175,11 +182,11 @@ class ClusterAndBucketsTest {
         given().get("/v1/cluster/members")
                 .then()
                 .statusCode(200)
-                .body("cluster", equalTo("test"))
-                .body("seenBy", equalTo("n1"))
-                .body("members.id", contains("n1", "n2", "n3", "n4"))
-                .body("members.liveness", contains("up", "up", "down", "up"))
-                .body("members[0].hints", equalTo(0));
+                .body(field("cluster", equalTo("test")))
+                .body(field("seenBy", equalTo("n1")))
+                .body(field("members.id", contains("n1", "n2", "n3", "n4")))
+                .body(field("members.liveness", contains("up", "up", "down", "up")))
+                .body(field("members[0].hints", equalTo(0)));
     }
 
     @Test
@@ -187,10 +194,10 @@ class ClusterAndBucketsTest {
         given().get("/v1/cluster/ring")
                 .then()
                 .statusCode(200)
-                .body("partitions", equalTo(16))
-                .body("replicas", equalTo(3))
-                .body("owners", hasSize(16))
-                .body("owners[0]", hasSize(3));
+                .body(field("partitions", equalTo(16)))
+                .body(field("replicas", equalTo(3)))
+                .body(field("owners", hasSize(16)))
+                .body(field("owners[0]", hasSize(3)));
     }
 
     @Test
@@ -198,12 +205,12 @@ class ClusterAndBucketsTest {
         given().get("/v1/cluster/load")
                 .then()
                 .statusCode(200)
-                .body("nodes.node", contains("n1", "n2", "n3", "n4"))
-                .body("nodes[0].report.requests[0].upToMillis", equalTo(0.5f))
-                .body("nodes[0].report.requests[0].count", equalTo(9))
-                .body("nodes[0].report.allRequests", equalTo(10))
-                .body("nodes[0].report", not(hasKey("backgroundBytesPerSecond")))
-                .body("nodes[1]", not(hasKey("report")));
+                .body(field("nodes.node", contains("n1", "n2", "n3", "n4")))
+                .body(field("nodes[0].report.requests[0].upToMillis", equalTo(0.5)))
+                .body(field("nodes[0].report.requests[0].count", equalTo(9)))
+                .body(field("nodes[0].report.allRequests", equalTo(10)))
+                .body(field("nodes[0].report", not(hasKey("backgroundBytesPerSecond"))))
+                .body(field("nodes[1]", not(hasKey("report"))));
     }
 
     @Test
@@ -232,18 +239,18 @@ class ClusterAndBucketsTest {
 
     @Test
     void explain_says_where_a_key_belongs_and_what_each_replica_holds() {
-        node.liveness("n2", Liveness.DOWN);
-        given().body("four").put("/v1/kv/b/k");
+        node.requests().explainAsDown("n2");
+        given().body("four").put("/v1/kv/b/k?w=1");
         given().get("/v1/explain/b/k")
                 .then()
                 .statusCode(200)
-                .body("key", equalTo("k"))
-                .body("token", matchesPattern("[0-9a-f]{32}"))
-                .body("replicas", hasSize(4))
+                .body(field("key", equalTo("k")))
+                .body(field("token", matchesPattern("[0-9a-f]{32}")))
+                .body(field("replicas", hasSize(2)))
                 .body("replicas.find { it.node == 'n1' }.siblings[0].bytes", equalTo(4))
                 .body("replicas.find { it.node == 'n2' }.answer", equalTo("down"))
                 .body("replicas.find { it.node == 'n2' }", not(hasKey("siblings")))
-                .body("merged.siblings", hasSize(1));
+                .body(field("merged.siblings", hasSize(1)));
     }
 
     @Test

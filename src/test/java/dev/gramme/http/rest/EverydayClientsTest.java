@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.ring.Key;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
@@ -35,7 +35,7 @@ class EverydayClientsTest {
     private static final String KEY = "/v1/kv/b/k";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.Growth;
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.testing.JavaScript;
 import dev.gramme.testing.Prerequisites;
 import io.quarkus.test.common.http.TestHTTPResource;
@@ -33,7 +33,7 @@ class GeneratedClientTest {
     private static final Path BUILT = Path.of("target/openapi-client");
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;

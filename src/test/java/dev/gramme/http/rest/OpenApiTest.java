@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.api.Json;
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
+import dev.gramme.http.RestNode;
 import dev.gramme.http.ServedRoutes;
 import dev.gramme.project.released.PublishedNames;
 import dev.gramme.project.released.Release;
@@ -38,7 +38,7 @@ class OpenApiTest {
     private static final String RECORDS = "/v1/kv/{bucket}/{key}/";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;

@@ -3,8 +3,8 @@ package dev.gramme.http.rest;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuarkusTest
 class RawKeyTest {
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;
@@ -52,8 +52,8 @@ class RawKeyTest {
         assertEquals(1, node.keys());
         assertEquals(
                 200, RawHttp.ask(server, "GET", "/v1/kv/b/" + segment + "?r=1").status());
-        assertEquals(key, node.lastGet().key());
-        assertEquals(1, node.lastGet().options().r());
+        assertEquals(key, node.requests().lastGet().key());
+        assertEquals(1, node.requests().lastGet().options().r());
         RawHttp.Answer explained = RawHttp.ask(server, "GET", "/v1/explain/b/" + segment);
         assertEquals(200, explained.status());
         assertEquals(204, RawHttp.ask(server, "DELETE", "/v1/kv/b/" + segment).status());
@@ -81,13 +81,13 @@ class RawKeyTest {
     @Test
     void the_absolute_form_names_the_same_key() throws IOException {
         RawHttp.ask(server, "PUT", "http://gramme/v1/kv/b/k%2F", "Content-Length: 0");
-        assertEquals("k/", node.lastPut().key().name().text());
+        assertEquals("k/", node.requests().lastPut().key().name().text());
     }
 
     @Test
     void bytes_without_percent_encoding_are_kept() throws IOException {
         RawHttp.ask(server, "PUT", "/v1/kv/b/\u00C3\u00A9", "Content-Length: 0");
-        assertEquals(Bytes.utf8("é"), node.lastPut().key().name());
+        assertEquals(Bytes.utf8("é"), node.requests().lastPut().key().name());
     }
 
     @ParameterizedTest
@@ -100,12 +100,17 @@ class RawKeyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"/v1/buckets/%G0", "/v1/cluster/%", "/%", "/\u0001", "/<>", "/v1/echo/../echo/%2", "*", "x"})
+    @ValueSource(strings = {"/v1/buckets/%G0", "/v1/cluster/%", "/%", "/<>", "/v1/echo/../echo/%2", "*", "x"})
     void a_path_that_cannot_be_decoded_is_answered_with_a_problem(String target) throws IOException {
         RawHttp.Answer answer = RawHttp.ask(server, "GET", target);
         assertTrue(answer.status() == 400 || answer.status() == 404, answer::head);
         assertTrue(answer.text().contains("urn:gramme:problem:"), answer::head);
+    }
+
+    /** Netty refuses the request line, so no route sees it. */
+    @Test
+    void a_control_character_in_the_path_is_a_400() throws IOException {
+        assertEquals(400, RawHttp.ask(server, "GET", "/\u0001").status());
     }
 
     @ParameterizedTest
@@ -152,7 +157,8 @@ class RawKeyTest {
     void a_value_without_a_content_type_is_an_octet_stream() throws IOException {
         RawHttp.ask(server, "PUT", "/v1/kv/b/k", "Content-Length: 0");
         assertEquals(
-                "application/octet-stream", Actions.contentOf(node.lastPut()).contentType());
+                "application/octet-stream",
+                Actions.contentOf(node.requests().lastPut()).contentType());
     }
 
     @Test
@@ -168,6 +174,6 @@ class RawKeyTest {
         RawHttp.ask(server, "PUT", "/v1/kv/b/k", "Content-Length: 0", "Idempotency-Key: \u00E9 x");
         assertEquals(
                 Bytes.of("\u00E9 x".getBytes(StandardCharsets.ISO_8859_1)),
-                node.lastPut().action().idempotencyKey());
+                node.requests().lastPut().action().idempotencyKey());
     }
 }

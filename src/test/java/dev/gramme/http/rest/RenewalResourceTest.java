@@ -1,5 +1,6 @@
 package dev.gramme.http.rest;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
@@ -7,7 +8,7 @@ import static org.hamcrest.Matchers.notNullValue;
 import static org.hamcrest.Matchers.nullValue;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
 import java.time.Instant;
@@ -20,7 +21,7 @@ class RenewalResourceTest {
     private static final String KEY = "/v1/kv/sessions/k";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
@@ -55,9 +56,13 @@ class RenewalResourceTest {
     void deleted_expired_and_missing_values_are_not_renewed() {
         given().header("Gramme-Ttl", "600").patch(KEY).then().statusCode(404);
         given().header("Gramme-Ttl", "60").body("anna").put(KEY);
-        node.advanceReadClock(61);
-        given().header("Gramme-Ttl", "600").patch(KEY).then().statusCode(404).body("detail", containsString("expired"));
-        node.advanceReadClock(0);
+        node.requests().advanceReadClock(61);
+        given().header("Gramme-Ttl", "600")
+                .patch(KEY)
+                .then()
+                .statusCode(404)
+                .body(field("detail", containsString("expired")));
+        node.requests().advanceReadClock(0);
         given().delete(KEY);
         given().header("Gramme-Ttl", "600").patch(KEY).then().statusCode(404).header("Gramme-Context", notNullValue());
         given().get(KEY).then().statusCode(404);
@@ -77,8 +82,8 @@ class RenewalResourceTest {
                 .patch(KEY)
                 .then()
                 .statusCode(415)
-                .body("hint", containsString("PUT"));
-        given().patch(KEY).then().statusCode(400).body("hint", containsString("ttlSeconds"));
+                .body(field("hint", containsString("PUT")));
+        given().patch(KEY).then().statusCode(400).body(field("hint", containsString("ttlSeconds")));
         given().header("Gramme-Ttl", "never").patch(KEY).then().statusCode(400);
         given().header("Gramme-Ttl", "60")
                 .header("If-Match", "\"x\"")

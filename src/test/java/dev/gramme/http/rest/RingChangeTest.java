@@ -1,5 +1,6 @@
 package dev.gramme.http.rest;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.contains;
@@ -11,8 +12,8 @@ import static org.hamcrest.Matchers.not;
 import static org.hamcrest.Matchers.nullValue;
 
 import dev.gramme.http.Growth;
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
@@ -32,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @QuarkusTest
 class RingChangeTest {
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;
@@ -55,31 +56,31 @@ class RingChangeTest {
         given().get("/v1/cluster/plan")
                 .then()
                 .statusCode(200)
-                .body("plan", equalTo("abc"))
-                .body("from.version", equalTo(1))
-                .body("to.version", equalTo(2))
-                .body("changes[0].node", equalTo("n5"))
-                .body("changes[0].change", equalTo("join"))
-                .body("shares[0].after", equalTo(9))
-                .body("moves", equalTo(9))
-                .body("leastMoves", equalTo(9))
-                .body("bytesToMove", equalTo(9_000))
-                .body("warnings", contains("thin"))
+                .body(field("plan", equalTo("abc")))
+                .body(field("from.version", equalTo(1)))
+                .body(field("to.version", equalTo(2)))
+                .body(field("changes[0].node", equalTo("n5")))
+                .body(field("changes[0].change", equalTo("join")))
+                .body(field("shares[0].after", equalTo(9)))
+                .body(field("moves", equalTo(9)))
+                .body(field("leastMoves", equalTo(9)))
+                .body(field("bytesToMove", equalTo(9_000)))
+                .body(field("warnings", contains("thin")))
                 .body("", not(hasKey("owners")));
         given().get("/v1/cluster/plan?owners=true")
                 .then()
                 .statusCode(200)
-                .body("owners", hasSize(16))
-                .body("owners[0]", hasSize(3));
+                .body(field("owners", hasSize(16)))
+                .body(field("owners[0]", hasSize(3)));
     }
 
     @Test
     void a_staged_change_is_answered_with_the_plan() {
-        post("leave", "{\"node\":\"n2\"}").statusCode(200).body("plan", equalTo("abc"));
+        post("leave", "{\"node\":\"n2\"}").statusCode(200).body(field("plan", equalTo("abc")));
         post("leave", "{}").statusCode(200);
         post("replace", "{\"old\":\"n2\",\"new\":\"n3\"}").statusCode(200);
         post("remove", "{\"node\":\"n2\",\"force\":true}").statusCode(200);
-        post("weight", "{\"node\":\"n2\",\"weight\":7}").statusCode(200).body("shares", hasSize(1));
+        post("weight", "{\"node\":\"n2\",\"weight\":7}").statusCode(200).body(field("shares", hasSize(1)));
         post("zone", "{\"node\":\"n2\",\"zone\":\"rome\"}").statusCode(200);
         post("replicas", "{\"replicas\":6}").statusCode(200);
         assertThat(node.ring().commands().stream().filter(ClusterCommand.Stage.class::isInstance))
@@ -96,8 +97,8 @@ class RingChangeTest {
     @Test
     void join_commit_and_cancel_reach_the_node() {
         post("join", "{\"seeds\":[\"10.0.0.1:7800\",\"[::1]:7800\"]}").statusCode(202);
-        post("commit", "{\"plan\":\"abc\"}").statusCode(200).body("plan", equalTo("abc"));
-        given().post("/v1/cluster/cancel").then().statusCode(200).body("ring.version", equalTo(1));
+        post("commit", "{\"plan\":\"abc\"}").statusCode(200).body(field("plan", equalTo("abc")));
+        given().post("/v1/cluster/cancel").then().statusCode(200).body(field("ring.version", equalTo(1)));
         assertThat(node.ring().commands())
                 .containsExactly(
                         new ClusterCommand.Join(List.of("10.0.0.1:7800", "[::1]:7800")),
@@ -111,9 +112,9 @@ class RingChangeTest {
         post("commit", "{\"plan\":\"old\"}")
                 .statusCode(409)
                 .contentType("application/problem+json")
-                .body("type", equalTo("urn:gramme:problem:ring-refused"))
-                .body("detail", equalTo("stale plan: n4 has left meanwhile"))
-                .body("outcome", equalTo("failed"));
+                .body(field("type", equalTo("urn:gramme:problem:ring-refused")))
+                .body(field("detail", equalTo("stale plan: n4 has left meanwhile")))
+                .body(field("outcome", equalTo("failed")));
         post("leave", "{}").statusCode(409);
         post("cancel", "").statusCode(409);
         post("join", "{\"seeds\":[\"a:1\"]}").statusCode(409);
@@ -124,8 +125,8 @@ class RingChangeTest {
     void an_unknown_node_is_a_404_that_names_the_known_ones() {
         post("leave", "{\"node\":\"n9\"}")
                 .statusCode(404)
-                .body("type", equalTo("urn:gramme:problem:no-such-node"))
-                .body("detail", containsString("n4"));
+                .body(field("type", equalTo("urn:gramme:problem:no-such-node")))
+                .body(field("detail", containsString("n4")));
         post("replace", "{\"old\":\"n1\",\"new\":\"n9\"}").statusCode(404);
         assertThat(node.ring().commands()).isEmpty();
     }
@@ -162,7 +163,7 @@ class RingChangeTest {
                 "cancel | {\"plan\":\"abc\"}"
             })
     void an_invalid_body_is_a_400_and_leaves_the_ring_alone(String command, String body) {
-        post(command, body).statusCode(400).body("type", equalTo("urn:gramme:problem:bad-body"));
+        post(command, body).statusCode(400).body(field("type", equalTo("urn:gramme:problem:bad-body")));
         assertThat(node.ring().commands()).isEmpty();
     }
 
@@ -177,11 +178,11 @@ class RingChangeTest {
         given().get("/v1/cluster/status")
                 .then()
                 .statusCode(200)
-                .body("standing", equalTo("n1 is a member of ring 1"))
-                .body("ring.version", equalTo(1))
-                .body("change", nullValue())
-                .body("staged", hasSize(0))
-                .body("members", hasSize(4));
+                .body(field("standing", equalTo("n1 is a member of ring 1")))
+                .body(field("ring.version", equalTo(1)))
+                .body(field("change", nullValue()))
+                .body(field("staged", hasSize(0)))
+                .body(field("members", hasSize(4)));
     }
 
     @Test
@@ -193,20 +194,20 @@ class RingChangeTest {
         given().get("/v1/cluster/status")
                 .then()
                 .statusCode(200)
-                .body("change.id", equalTo("3@n2"))
-                .body("change.to.version", equalTo(2))
+                .body(field("change.id", equalTo("3@n2")))
+                .body(field("change.to.version", equalTo(2)))
                 .body(joining + "phase", equalTo("prepared"))
                 .body(joining + "gains", equalTo(grown.ownedPartitions(new NodeId("n5"))))
                 .body(joining + "received", equalTo(1))
                 .body(joining + "receivedBytes", equalTo(1_000))
                 .body(joining + "bytesPerSecond", equalTo(500))
                 .body("change.members.find { it.id == 'n1' }.phase", equalTo("none"))
-                .body("waitingFor", contains("n4, which is down"));
+                .body(field("waitingFor", contains("n4, which is down")));
         given().get("/v1/cluster/ring")
                 .then()
-                .body("version", equalTo(1))
-                .body("next.version", equalTo(2))
-                .body("next.owners", hasSize(16));
+                .body(field("version", equalTo(1)))
+                .body(field("next.version", equalTo(2)))
+                .body(field("next.owners", hasSize(16)));
     }
 
     @Test
@@ -222,6 +223,9 @@ class RingChangeTest {
     void a_change_that_has_just_ended_is_never_shown_as_withdrawn() {
         Growth.start(node.ring());
         node.ring().endChangeBeforeItIsOnTheDisk();
-        given().get("/v1/cluster/status").then().body("change", nullValue()).body("ring.version", equalTo(2));
+        given().get("/v1/cluster/status")
+                .then()
+                .body(field("change", nullValue()))
+                .body(field("ring.version", equalTo(2)));
     }
 }

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.contains;
 import static org.hamcrest.Matchers.containsString;
@@ -12,7 +13,7 @@ import static org.hamcrest.Matchers.nullValue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.request.TimeToLive;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
@@ -29,7 +30,7 @@ class TimeToLiveResourceTest {
     private static final String INSTANT = "[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+Z";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
@@ -49,11 +50,11 @@ class TimeToLiveResourceTest {
     @Test
     void an_expired_value_is_a_404_with_the_context_that_replaces_it() {
         put("k", "60");
-        node.advanceReadClock(61);
+        node.requests().advanceReadClock(61);
         String context = given().get("/v1/kv/b/k")
                 .then()
                 .statusCode(404)
-                .body("detail", equalTo("expired: b/k"))
+                .body(field("detail", equalTo("expired: b/k")))
                 .extract()
                 .header("Gramme-Context");
         given().head("/v1/kv/b/k").then().statusCode(404);
@@ -75,13 +76,13 @@ class TimeToLiveResourceTest {
         given().get("/v1/kv/b/k")
                 .then()
                 .statusCode(300)
-                .body("siblings", hasSize(3))
+                .body(field("siblings", hasSize(3)))
                 .body("siblings.findAll { it.expires != null }.expires", everyItem(matchesPattern(INSTANT)))
                 .body("siblings.findAll { it.expires != null }", hasSize(2));
         given().accept("multipart/mixed").get("/v1/kv/b/k").then().body(containsString("Gramme-Expires: "));
-        node.advanceReadClock(61);
-        given().get("/v1/kv/b/k").then().statusCode(300).body("siblings", hasSize(2));
-        node.advanceReadClock(601);
+        node.requests().advanceReadClock(61);
+        given().get("/v1/kv/b/k").then().statusCode(300).body(field("siblings", hasSize(2)));
+        node.requests().advanceReadClock(601);
         given().get("/v1/kv/b/k").then().statusCode(200).body(equalTo("stays"));
     }
 
@@ -89,7 +90,7 @@ class TimeToLiveResourceTest {
     void conditions_treat_an_expired_value_as_absent() {
         put("k", "60");
         given().header("If-None-Match", "*").body("w").put("/v1/kv/b/k").then().statusCode(412);
-        node.advanceReadClock(61);
+        node.requests().advanceReadClock(61);
         given().header("If-Match", "*").body("w").put("/v1/kv/b/k").then().statusCode(412);
         given().header("If-None-Match", "*").body("w").put("/v1/kv/b/k").then().statusCode(204);
         given().get("/v1/kv/b/k").then().statusCode(200).body(equalTo("w"));
@@ -98,9 +99,9 @@ class TimeToLiveResourceTest {
     @Test
     void a_delete_without_a_context_replaces_an_expired_value() {
         put("k", "60");
-        node.advanceReadClock(61);
+        node.requests().advanceReadClock(61);
         given().delete("/v1/kv/b/k").then().statusCode(204);
-        given().get("/v1/kv/b/k").then().statusCode(404).body("detail", equalTo("deleted: b/k"));
+        given().get("/v1/kv/b/k").then().statusCode(404).body(field("detail", equalTo("deleted: b/k")));
     }
 
     @Test
@@ -108,10 +109,10 @@ class TimeToLiveResourceTest {
         put("k", "60");
         given().get("/v1/explain/b/k")
                 .then()
-                .body("merged.siblings.expired", contains(false))
-                .body("merged.siblings.expires", contains(notNullValue()));
-        node.advanceReadClock(61);
-        given().get("/v1/explain/b/k").then().body("merged.siblings.expired", contains(true));
+                .body(field("merged.siblings.expired", contains(false)))
+                .body(field("merged.siblings.expires", contains(notNullValue())));
+        node.requests().advanceReadClock(61);
+        given().get("/v1/explain/b/k").then().body(field("merged.siblings.expired", contains(true)));
     }
 
     @ParameterizedTest
@@ -124,9 +125,9 @@ class TimeToLiveResourceTest {
                 .then()
                 .statusCode(400)
                 .contentType("application/problem+json")
-                .body("type", equalTo("urn:gramme:problem:bad-header"))
-                .body("outcome", equalTo("failed"))
-                .body("detail", containsString("a whole number of seconds from 1 to 315360000, or never"));
+                .body(field("type", equalTo("urn:gramme:problem:bad-header")))
+                .body(field("outcome", equalTo("failed")))
+                .body(field("detail", containsString("a whole number of seconds from 1 to 315360000, or never")));
         assertEquals(0, node.keys());
     }
 
@@ -142,24 +143,25 @@ class TimeToLiveResourceTest {
 
     @Test
     void the_time_to_live_of_a_bucket_applies_to_puts_without_one() {
-        setTtl("60").statusCode(200).body("ttlSeconds", equalTo(60));
+        setTtl("60").statusCode(200).body(field("ttlSeconds", equalTo(60)));
         given().body("v").put("/v1/kv/b/k").then().header("Gramme-Expires", matchesPattern(INSTANT));
-        assertEquals(TimeToLive.BUCKET_DEFAULT, node.lastPut().options().ttlSeconds());
+        assertEquals(
+                TimeToLive.BUCKET_DEFAULT, node.requests().lastPut().options().ttlSeconds());
         given().header("Gramme-Ttl", "never")
                 .body("v")
                 .put("/v1/kv/b/kept")
                 .then()
                 .header("Gramme-Expires", nullValue());
         given().body("v").post("/v1/kv/b").then().statusCode(201).header("Gramme-Expires", matchesPattern(INSTANT));
-        setTtl("0").body("ttlSeconds", equalTo(0));
+        setTtl("0").body(field("ttlSeconds", equalTo(0)));
         given().body("v").put("/v1/kv/b/k").then().header("Gramme-Expires", nullValue());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"-1", "315360001", "1.5", "\"60\"", "true", "99999999999"})
     void an_invalid_time_to_live_for_a_bucket_is_a_400(String ttl) {
-        setTtl(ttl).statusCode(400).body("detail", containsString("ttlSeconds must be a whole number"));
-        given().get("/v1/buckets/b").then().body("ttlSeconds", equalTo(0));
+        setTtl(ttl).statusCode(400).body(field("detail", containsString("ttlSeconds must be a whole number")));
+        given().get("/v1/buckets/b").then().body(field("ttlSeconds", equalTo(0)));
     }
 
     private static io.restassured.response.ValidatableResponse setTtl(String ttl) {

@@ -2,11 +2,13 @@ package dev.gramme.runtime.loops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ObservedCoordinator;
+import dev.gramme.http.rest.kv.MiniClusterCoordinator;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.runtime.beans.NotReadyException;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -22,7 +24,7 @@ class LoopClientTest {
     private static final GetCommand GET = new GetCommand(Key.of("b", "k"), RequestOptions.DEFAULT);
 
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
-    private final MemoryNode node = new MemoryNode();
+    private final ObservedCoordinator node = new ObservedCoordinator(new MiniClusterCoordinator(new MiniCluster(1, 1)));
     private final RuntimeException bug = new IllegalStateException("a bug");
     private final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
     private final LoopClient loop = new LoopClient(node, vertx, stopped::complete);

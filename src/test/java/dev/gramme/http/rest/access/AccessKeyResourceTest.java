@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
+import dev.gramme.http.RestNode;
 import dev.gramme.http.access.AuditLines;
+import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.NodeId;
@@ -25,9 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -37,7 +36,7 @@ class AccessKeyResourceTest {
     private static final String MORE = "{\"name\":\"more\",\"rights\":[\"admin\"],\"buckets\":[\"*\"]}";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;
@@ -47,15 +46,9 @@ class AccessKeyResourceTest {
         node.reset();
     }
 
-    /** Other test classes share the node. */
-    @AfterEach
-    void open() {
-        node.reset();
-    }
-
     /** Adds a key whose secret is its name, padded. */
     private void add(Grant grant) {
-        node.accessKeys(node.table().with(NewKeyFile.key(grant, secret(grant.name()), 0)));
+        node.install(NewKeyFile.key(grant, secret(grant.name()), 0));
     }
 
     private void add(String name, Permission right, String... buckets) {
@@ -111,22 +104,22 @@ class AccessKeyResourceTest {
             late.write(body);
             assertEquals(401, late.read().status());
         }
-        assertTrue(node.table().named("late").isEmpty());
+        assertTrue(node.real().accessKeys().table().named("late").isEmpty());
     }
 
     @Test
     void a_key_that_was_removed_while_the_node_was_away_changes_nothing() throws IOException {
         add(Grant.everything("admin"));
-        node.membersSay(
-                MemoryNode.ALL_AGREE, keys -> keys.without(key -> key.name().equals("admin")));
+        add(Grant.everything("other"));
+        node.membersKnow(new AccessKeyChange.Remove("admin"));
         assertEquals(401, send("POST", "/v1/keys", MORE).status());
-        assertTrue(node.table().named("more").isEmpty());
+        assertTrue(node.real().accessKeys().table().named("more").isEmpty());
     }
 
     @Test
     void without_most_members_reads_and_writes_go_on_and_changes_of_the_cluster_wait() throws IOException {
         add(Grant.everything("admin"));
-        node.membersSay(new KeyComparison(false, List.of(new NodeId("n2"))), UnaryOperator.identity());
+        node.membersSay(new KeyComparison(false, List.of(new NodeId("n2"))));
         for (String path : List.of("/v1/keys", "/v1/cluster/cancel", "/v1/restore", "/v1/cluster/repair")) {
             Answer answer = send("POST", path, MORE);
             assertEquals(503, answer.status(), path);
@@ -144,7 +137,7 @@ class AccessKeyResourceTest {
     @Test
     void a_change_names_the_members_that_have_not_heard_of_it() throws IOException {
         add(Grant.everything("admin"));
-        node.membersSay(new KeyComparison(true, List.of(new NodeId("n3"))), UnaryOperator.identity());
+        node.membersSay(new KeyComparison(true, List.of(new NodeId("n3"))));
         assertEquals(
                 "[\"n3\"]",
                 new JsonObject(send("POST", "/v1/keys", MORE).text())
@@ -162,11 +155,12 @@ class AccessKeyResourceTest {
             late.write("POST /v1/keys HTTP/1.1\r\nHost: gramme\r\nExpect: 100-continue\r\nAuthorization: Bearer "
                     + secret("admin") + "\r\nContent-Length: " + MORE.length() + "\r\n\r\n");
             assertEquals(100, late.read().status());
-            node.accessKeys(node.table().without(key -> true));
+            add(Grant.everything("other"));
+            node.change(new AccessKeyChange.Remove("admin"));
             late.write(MORE);
             assertEquals(401, late.read().status());
         }
-        assertTrue(node.table().named("more").isEmpty());
+        assertTrue(node.real().accessKeys().table().named("more").isEmpty());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.batch;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.contains;
 import static org.hamcrest.Matchers.containsString;
@@ -9,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import io.quarkus.test.junit.QuarkusTest;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 class BatchResourceTest {
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
@@ -154,9 +155,9 @@ class BatchResourceTest {
     void broken_json_refuses_the_whole_batch_and_says_where() {
         send(operation("put", "k").put("text", "v") + "\n{oops")
                 .statusCode(400)
-                .body("detail", containsString("line 2 is not a JSON object"));
-        send("[1]").statusCode(400).body("detail", containsString("operation 1 is not a JSON object"));
-        send(" ").statusCode(400).body("detail", containsString("no operations"));
+                .body(field("detail", containsString("line 2 is not a JSON object")));
+        send("[1]").statusCode(400).body(field("detail", containsString("operation 1 is not a JSON object")));
+        send(" ").statusCode(400).body(field("detail", containsString("no operations")));
         assertEquals(0, node.stored(Key.of("b", "k")).siblings().size());
     }
 
@@ -166,7 +167,7 @@ class BatchResourceTest {
         send("[" + put + "\"key\":\"\\ud800\",\"text\":\"v\"},"
                         + put + "\"key\":\"k\",\"text\":\"\\ud800\"},"
                         + put + "\"key\":\"k\",\"json\":[\"\\ud800\"]}]")
-                .body("status", contains(400, 400, 204))
+                .body(field("status", contains(400, 400, 204)))
                 .body("[0].problem.detail", containsString("key has a lone surrogate"));
         assertEquals(
                 "[\"\\ud800\"]",
@@ -184,7 +185,7 @@ class BatchResourceTest {
         String batch = IntStream.rangeClosed(0, BatchResource.MAX_OPERATIONS)
                 .mapToObj(i -> operation("get", "k" + i).encode())
                 .collect(Collectors.joining("\n"));
-        send(batch).statusCode(413).body("detail", containsString("at most 1000 are allowed"));
+        send(batch).statusCode(413).body(field("detail", containsString("at most 1000 are allowed")));
     }
 
     @Test
@@ -228,17 +229,19 @@ class BatchResourceTest {
         // The first request takes longest, and the server closes connections on which nothing happens for two seconds.
         given().get("/v1/kv/b/other").then().statusCode(404);
         CompletableFuture<Void> puts = new CompletableFuture<>();
-        node.holdPuts(puts);
+        node.requests().holdPuts(puts);
         String batch = IntStream.range(0, BatchResource.MAX_OPERATIONS)
                 .mapToObj(i -> operation("put", "k" + i).put("text", "v").encode())
                 .collect(Collectors.joining("\n"));
         CompletableFuture<Response> answer =
                 CompletableFuture.supplyAsync(() -> given().body(batch).post("/v1/batch"));
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> node.heldPuts() == BatchRun.AT_ONCE);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> node.requests().heldPuts() == BatchRun.AT_ONCE);
 
         given().get("/v1/kv/b/other").then().statusCode(404);
 
-        assertEquals(BatchRun.AT_ONCE, node.heldPuts());
+        assertEquals(BatchRun.AT_ONCE, node.requests().heldPuts());
         puts.complete(null);
         assertEquals(
                 BatchResource.MAX_OPERATIONS, answer.get().asString().lines().count());

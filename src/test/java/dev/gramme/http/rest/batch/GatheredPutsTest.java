@@ -3,8 +3,8 @@ package dev.gramme.http.rest.batch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.http.BodyMemory;
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.rest.RequestContext;
+import dev.gramme.http.rest.kv.MiniClusterCoordinator;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -18,6 +18,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,7 @@ class GatheredPutsTest {
     void only_so_many_documents_wait_for_the_other_records_as_there_is_memory_for(int budgetMegabytes, int waiting) {
         BodyMemory memory = new BodyMemory((long) budgetMegabytes << 20);
         memory.open().require(6 << 20);
-        MemoryNode node = new MemoryNode();
+        var node = new MiniClusterCoordinator(new MiniCluster(1, 1));
         GatheredPuts gathered =
                 new GatheredPuts(node, RequestContext.ofBatch(node, Reservation.UNCOUNTED), 1_000, memory.open());
         Version document = new Version(new Dot(1, 1), 1, Content.value(Bytes.of(new byte[1 << 20]), ""));

@@ -1,16 +1,19 @@
 package dev.gramme.http.rest.cluster;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
+import static org.hamcrest.Matchers.greaterThan;
 import static org.hamcrest.Matchers.hasItem;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.codec.BackupPage;
@@ -23,37 +26,42 @@ import io.restassured.response.Response;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
 class BackupResourceTest {
-    private static final int KEYS = 60;
+    private static final PurgeFence FENCE = PurgeFence.of(7);
+    private static final PurgeFence PURGED_FENCE = PurgeFence.of(6);
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
-        node.reset();
+        node.reset(() -> node.setFences(FENCE, PurgeFence.NONE));
+        // Emptying a partition keeps its promise, but forgets its purge.
+        node.setFences(FENCE, PURGED_FENCE);
+        node.disown(foreign());
     }
 
     @Test
     void the_overview_shows_what_the_node_holds() {
-        given().contentType("application/json").body("{\"w\":3}").put("/v1/buckets/b");
+        given().contentType("application/json").body("{\"ttlSeconds\":3}").put("/v1/buckets/b");
         given().get("/v1/backup")
                 .then()
                 .statusCode(200)
-                .body("cluster", equalTo("test"))
-                .body("node", equalTo("n1"))
-                .body("partitions", equalTo(16))
-                .body("replicas", equalTo(3))
-                .body("hints", equalTo(0))
-                .body("stamps.'" + owned() + "'", equalTo((int) MemoryNode.FENCE.value()))
-                .body("owns", hasItem(owned()))
-                .body("buckets[0].bucket", equalTo("b"))
-                .body("buckets[0].w", equalTo(3));
+                .body(field("cluster", equalTo("test")))
+                .body(field("node", equalTo("n1")))
+                .body(field("partitions", equalTo(16)))
+                .body(field("replicas", equalTo(1)))
+                .body(field("hints", equalTo(0)))
+                .body("stamps.'" + owned() + "'", equalTo((int) FENCE.value()))
+                .body(field("owns", hasItem(owned())))
+                .body(field("buckets[0].bucket", equalTo("b")))
+                .body(field("buckets[0].ttlSeconds", equalTo(3)));
     }
 
     @Test
@@ -62,13 +70,16 @@ class BackupResourceTest {
         given().get("/v1/backup?roots=true")
                 .then()
                 .statusCode(200)
-                .body(
+                .body(field(
                         "partitionRoots.partition",
-                        equalTo(given().get("/v1/backup").path("owns")))
-                .body("partitionRoots[0].root", equalTo(root))
-                .body("partitionRoots[0].stamp", equalTo((int) MemoryNode.FENCE.value()))
-                .body("partitionRoots[0].epoch", equalTo((int) MemoryNode.PURGED_FENCE.value()))
-                .body("partitionRoots[0].dated", equalTo((int) MemoryNode.CLUSTER_FENCE.value()));
+                        equalTo(given().get("/v1/backup").path("owns"))))
+                .body(field("partitionRoots[0].root", equalTo(root)))
+                .body(field("partitionRoots[0].stamp", equalTo((int) FENCE.value())))
+                .body(field("partitionRoots[0].epoch", equalTo((int) PURGED_FENCE.value())))
+                .body(field(
+                        "partitionRoots[0].dated",
+                        greaterThan(PurgeFence.ofBackup(System.currentTimeMillis() - 60_000)
+                                .value())));
     }
 
     @Test
@@ -81,7 +92,7 @@ class BackupResourceTest {
         List<Message.KeyState> digests =
                 BackupPage.decode(pages("digests").getFirst()).keyStates();
         assertThat(digests.getFirst().digest()).isEqualTo(StateDigest.of(state));
-        node.reset();
+        reset();
         for (byte[] page : pages) {
             restore(page).then().statusCode(200);
         }
@@ -120,10 +131,7 @@ class BackupResourceTest {
     @Test
     void several_pages_come_in_one_answer_each_as_it_would_come_alone() {
         write();
-        int own = 0;
-        while (given().get("/v1/backup/" + own).header("Gramme-Next") == null) {
-            own++;
-        }
+        int own = owned();
         Response first = given().get("/v1/backup/" + own);
         String next = first.header("Gramme-Next");
         List<BundledAnswer> answers = BundledAnswer.decode(given().urlEncodingEnabled(false)
@@ -139,30 +147,33 @@ class BackupResourceTest {
                 .containsEntry("Gramme-Copy", "intact")
                 .containsKey("Gramme-Source")
                 .containsEntry("Gramme-Next", next)
-                .containsEntry("Gramme-Stamp", Long.toString(MemoryNode.FENCE.value()));
+                .containsEntry("Gramme-Stamp", Long.toString(FENCE.value()));
         assertThat(BackupPage.decode(answers.get(1).body().array()).keyStates()).isNotEmpty();
         assertThat(answers.get(2).body().text()).contains("does not own partition " + foreign());
-        assertThat(answers.get(3).headers()).containsEntry("Gramme-Root", Long.toHexString(MemoryNode.ROOT));
+        assertThat(answers.get(3).headers())
+                .containsEntry(
+                        "Gramme-Root",
+                        given().get("/v1/backup/" + own + "?part=root").header("Gramme-Root"));
     }
 
     @Test
     void a_page_older_than_a_purge_is_refused_unless_the_client_accepts_any_age() {
         write();
         Response page = given().get("/v1/backup/" + owned());
-        assertThat(page.header("Gramme-Stamp")).isEqualTo(Long.toString(MemoryNode.FENCE.value()));
-        assertThat(page.header("Gramme-Epoch")).isEqualTo(Long.toString(MemoryNode.PURGED_FENCE.value()));
-        assertThat(page.header("Gramme-Dated")).isEqualTo(Long.toString(MemoryNode.CLUSTER_FENCE.value()));
+        assertThat(page.header("Gramme-Stamp")).isEqualTo(Long.toString(FENCE.value()));
+        assertThat(page.header("Gramme-Epoch")).isEqualTo(Long.toString(PURGED_FENCE.value()));
+        assertThat(Long.parseLong(page.header("Gramme-Dated"))).isGreaterThan(FENCE.value());
         byte[] body = page.asByteArray();
         Key key = BackupPage.decode(body).keyStates().getFirst().key();
-        node.reset();
-        for (String old : List.of("", "?stamp=0", "?stamp=" + (MemoryNode.FENCE.value() - 1))) {
+        reset();
+        for (String old : List.of("", "?stamp=0", "?stamp=" + (FENCE.value() - 1))) {
             restore(body, old)
                     .then()
                     .statusCode(409)
                     .contentType("application/problem+json")
-                    .body("type", equalTo("urn:gramme:problem:deletes-forgotten"))
-                    .body("detail", containsString("were purged"))
-                    .body("hint", containsString("--return-deleted"));
+                    .body(field("type", equalTo("urn:gramme:problem:deletes-forgotten")))
+                    .body(field("detail", containsString("were purged")))
+                    .body(field("hint", containsString("--return-deleted")));
         }
         assertThat(node.stored(key).isEmpty()).isTrue();
         restore(body, "?stamp=any").then().statusCode(200);
@@ -173,8 +184,11 @@ class BackupResourceTest {
     void a_check_answers_404_until_the_page_is_restored() {
         write();
         byte[] page = pages("states").getFirst();
-        node.reset();
-        restore(page, "?stamp=any&check=true").then().statusCode(404).body("detail", containsString("finds nothing"));
+        reset();
+        restore(page, "?stamp=any&check=true")
+                .then()
+                .statusCode(404)
+                .body(field("detail", containsString("finds neither")));
         restore(page, "?stamp=any&foreign=true").then().statusCode(200);
         restore(page, "?stamp=any&check=true").then().statusCode(200);
         restore(page, "?stamp=any&check=yes").then().statusCode(400);
@@ -188,8 +202,8 @@ class BackupResourceTest {
                     .then()
                     .statusCode(400)
                     .contentType("application/problem+json")
-                    .body("outcome", equalTo("failed"))
-                    .body("detail", containsString("stamp"));
+                    .body(field("outcome", equalTo("failed")))
+                    .body(field("detail", containsString("stamp")));
         }
     }
 
@@ -235,36 +249,35 @@ class BackupResourceTest {
     @Test
     @Tag("slow")
     void a_node_with_too_many_hints_asks_the_client_to_retry() {
-        node.nextRestoreEndsAs(new RestoreOutcome(Failure.OVERLOADED, "50001 hints wait"));
+        node.restoresEndAs(new RestoreOutcome(Failure.OVERLOADED, "50001 hints wait"));
         restore(new BackupPage(true, List.of(), true).encode())
                 .then()
                 .statusCode(503)
                 .header("Retry-After", "1")
-                .body("outcome", equalTo("failed"))
-                .body("detail", containsString("50001 hints wait"));
+                .body(field("outcome", equalTo("failed")))
+                .body(field("detail", containsString("50001 hints wait")));
     }
 
+    /** Gives one partition more than fits on a page. */
     private void write() {
-        for (int i = 0; i < KEYS; i++) {
-            given().body("v" + i).put("/v1/kv/b/k" + i).then().statusCode(204);
-        }
+        Stream.iterate(0, i -> i + 1)
+                .map(i -> "k" + i)
+                .filter(key -> Key.of("b", key).token().partition(RestNode.PARTITIONS) == owned())
+                .limit(3)
+                .forEach(key -> given().body(new byte[200_000])
+                        .put("/v1/kv/b/" + key)
+                        .then()
+                        .statusCode(204));
     }
 
-    /** All pages of a partition that has more keys than fit on one. */
     private List<byte[]> pages(String part) {
         List<byte[]> pages = new ArrayList<>();
-        for (int partition = 0; partition < 16 && pages.size() < 2; partition++) {
-            pages.clear();
-            if (owns(partition)) {
-                String path = "/v1/backup/" + partition + "?part=" + part;
-                String next = "";
-                while (next != null) {
-                    Response answer = given().get(next.isEmpty() ? path : path + "&after=" + next);
-                    assertThat(answer.statusCode()).isEqualTo(200);
-                    pages.add(answer.asByteArray());
-                    next = answer.header("Gramme-Next");
-                }
-            }
+        String path = "/v1/backup/" + owned() + "?part=" + part;
+        for (String next = ""; next != null; ) {
+            Response answer = given().get(next.isEmpty() ? path : path + "&after=" + next);
+            assertThat(answer.statusCode()).isEqualTo(200);
+            pages.add(answer.asByteArray());
+            next = answer.header("Gramme-Next");
         }
         return pages;
     }
@@ -290,7 +303,7 @@ class BackupResourceTest {
     }
 
     private static Response restore(byte[] page) {
-        return restore(page, "?stamp=" + MemoryNode.FENCE);
+        return restore(page, "?stamp=" + FENCE);
     }
 
     private static Response restore(byte[] page, String query) {
@@ -302,8 +315,8 @@ class BackupResourceTest {
                 .then()
                 .statusCode(400)
                 .contentType("application/problem+json")
-                .body("outcome", equalTo("failed"))
-                .body("detail", containsString(why));
+                .body(field("outcome", equalTo("failed")))
+                .body(field("detail", containsString(why)));
     }
 
     private static void get(String path, int status, String why) {
@@ -312,6 +325,6 @@ class BackupResourceTest {
                 .then()
                 .statusCode(status)
                 .contentType("application/problem+json")
-                .body("detail", containsString(why));
+                .body(field("detail", containsString(why)));
     }
 }

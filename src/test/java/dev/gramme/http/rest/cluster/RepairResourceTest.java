@@ -1,11 +1,12 @@
 package dev.gramme.http.rest.cluster;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
 import static org.hamcrest.Matchers.hasSize;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuarkusTest
 class RepairResourceTest {
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
@@ -29,28 +30,28 @@ class RepairResourceTest {
                 .then()
                 .statusCode(200)
                 .contentType("application/json")
-                .body("node", equalTo("n1"))
-                .body("left", equalTo(0))
-                .body("exchanges.equal", equalTo(0))
-                .body("last", hasSize(0));
+                .body(field("node", equalTo("n1")))
+                .body(field("left", equalTo(0)))
+                .body(field("exchanges.equal", equalTo(0)))
+                .body(field("last", hasSize(0)));
     }
 
     @Test
     void a_requested_repair_shows_its_progress() {
-        given().post("/v1/cluster/repair?bucket=carts").then().statusCode(202).body("left", equalTo(1));
+        given().post("/v1/cluster/repair?bucket=carts").then().statusCode(202).body(field("left", equalTo(1)));
         given().get("/v1/cluster/repair")
                 .then()
                 .statusCode(200)
-                .body("exchanges.repaired", equalTo(1))
-                .body("keysCompared", equalTo(30))
-                .body("keysRepairedHere", equalTo(2))
-                .body("keysRepairedThere", equalTo(1))
-                .body("last[0].partition", equalTo(7))
-                .body("last[0].peer", equalTo("n2"))
-                .body("last[0].bucket", equalTo("carts"))
-                .body("last[0].result", equalTo("repaired"))
-                .body("last[0].ended", equalTo("2023-11-14T22:13:20Z"))
-                .body("last[0].millis", equalTo(12));
+                .body(field("exchanges.repaired", equalTo(1)))
+                .body(field("keysCompared", equalTo(30)))
+                .body(field("keysRepairedHere", equalTo(2)))
+                .body(field("keysRepairedThere", equalTo(1)))
+                .body(field("last[0].partition", equalTo(7)))
+                .body(field("last[0].peer", equalTo("n2")))
+                .body(field("last[0].bucket", equalTo("carts")))
+                .body(field("last[0].result", equalTo("repaired")))
+                .body(field("last[0].ended", equalTo("2023-11-14T22:13:20Z")))
+                .body(field("last[0].millis", equalTo(12)));
     }
 
     @ParameterizedTest
@@ -61,8 +62,8 @@ class RepairResourceTest {
                 .then()
                 .statusCode(400)
                 .contentType("application/problem+json")
-                .body("type", containsString("bad-"));
-        given().get("/v1/cluster/repair").then().body("keysCompared", equalTo(0));
+                .body(field("type", containsString("bad-")));
+        given().get("/v1/cluster/repair").then().body(field("keysCompared", equalTo(0)));
     }
 
     @Test

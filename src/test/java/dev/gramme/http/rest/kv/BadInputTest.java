@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
@@ -8,7 +9,7 @@ import static org.hamcrest.Matchers.notNullValue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuarkusTest
 class BadInputTest {
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
@@ -39,12 +40,12 @@ class BadInputTest {
     private static ValidatableResponse problem(ValidatableResponse answer, int status, String type) {
         return answer.statusCode(status)
                 .contentType("application/problem+json")
-                .body("type", equalTo("urn:gramme:problem:" + type))
-                .body("status", equalTo(status))
-                .body("title", notNullValue())
-                .body("detail", notNullValue())
-                .body("instance", notNullValue())
-                .body("hint", notNullValue());
+                .body(field("type", equalTo("urn:gramme:problem:" + type)))
+                .body(field("status", equalTo(status)))
+                .body(field("title", notNullValue()))
+                .body(field("detail", notNullValue()))
+                .body(field("instance", notNullValue()))
+                .body(field("hint", notNullValue()));
     }
 
     @ParameterizedTest
@@ -107,7 +108,7 @@ class BadInputTest {
         String changed = good.substring(0, 10) + other + good.substring(11);
         String forged = new ContextToken(Bytes.utf8("some other cluster's key of 32 b"))
                 .encode(Key.of("b", "k"), ClientContext.NONE);
-        String ofAnother = node.encode(Key.of("b", "k2"), ClientContext.NONE);
+        String ofAnother = node.real().contexts().encode(Key.of("b", "k2"), ClientContext.NONE);
         for (String bad : new String[] {cut, changed, forged, ofAnother, good + "," + forged}) {
             problem(
                     given().header("Gramme-Context", bad)
@@ -122,7 +123,7 @@ class BadInputTest {
 
     @Test
     void too_many_contexts_are_a_400() {
-        String one = node.encode(Key.of("b", "k"), ClientContext.NONE);
+        String one = node.real().contexts().encode(Key.of("b", "k"), ClientContext.NONE);
         given().header("Gramme-Context", (one + ",").repeat(63) + one)
                 .body("v")
                 .put("/v1/kv/b/k")
@@ -202,11 +203,11 @@ class BadInputTest {
         "TOO_MANY_SIBLINGS,409,too-many-siblings"
     })
     void a_request_that_failed_says_that_nothing_was_written(Failure failure, int status, String type) {
-        node.nextPutEndsAs(new PutOutcome.Failed(failure, "because of the test"));
+        node.requests().nextPutEndsAs(new PutOutcome.Failed(failure, "because of the test"));
         ValidatableResponse put = problem(given().body("v").put("/v1/kv/b/k").then(), status, type)
-                .body("outcome", equalTo("failed"))
-                .body("detail", equalTo("because of the test"));
-        node.nextGetEndsAs(new GetOutcome.Failed(failure, "because of the test"));
+                .body(field("outcome", equalTo("failed")))
+                .body(field("detail", equalTo("because of the test")));
+        node.requests().nextGetEndsAs(new GetOutcome.Failed(failure, "because of the test"));
         problem(given().get("/v1/kv/b/k").then(), status, type);
         if (status == 503) {
             put.header("Retry-After", "1");
@@ -215,35 +216,36 @@ class BadInputTest {
 
     @Test
     void an_indeterminate_write_returns_the_idempotency_key_for_a_safe_retry() {
-        node.nextPutEndsAs(new PutOutcome.Indeterminate(1, 2, "deadline passed"));
+        node.requests().nextPutEndsAs(new PutOutcome.Indeterminate(1, 2, "deadline passed"));
         String key = problem(given().body("v").put("/v1/kv/b/k").then(), 503, "indeterminate")
-                .body("outcome", equalTo("indeterminate"))
-                .body("detail", containsString("1 of 2"))
+                .body(field("outcome", equalTo("indeterminate")))
+                .body(field("detail", containsString("1 of 2")))
                 .header("Retry-After", "1")
                 .extract()
                 .header("Idempotency-Key");
-        assertEquals(key, IdempotencyKeys.header(node.lastPut().action().idempotencyKey()));
+        assertEquals(
+                key, IdempotencyKeys.header(node.requests().lastPut().action().idempotencyKey()));
         given().header("Idempotency-Key", key)
                 .body("v")
                 .put("/v1/kv/b/k")
                 .then()
                 .statusCode(204);
-        assertEquals(Bytes.utf8(key), node.lastPut().action().idempotencyKey());
+        assertEquals(Bytes.utf8(key), node.requests().lastPut().action().idempotencyKey());
     }
 
     @Test
     void a_node_that_is_not_ready_answers_with_a_503() {
-        node.failWith(new NotReadyException("replaying the log"));
+        node.requests().failWith(new NotReadyException("replaying the log"));
         for (String path : new String[] {"/v1/kv/b/k", "/v1/explain/b/k"}) {
             problem(given().get(path).then(), 503, "not-ready").header("Retry-After", "1");
         }
-        problem(given().body("v").put("/v1/kv/b/k").then(), 503, "not-ready").body("outcome", equalTo("failed"));
+        problem(given().body("v").put("/v1/kv/b/k").then(), 503, "not-ready").body(field("outcome", equalTo("failed")));
     }
 
     @Test
     void an_unexpected_failure_is_a_500_without_internal_details() {
-        node.failWith(new IllegalStateException("secret inside"));
-        problem(given().get("/v1/kv/b/k").then(), 500, "internal").body("detail", not(containsString("secret")));
+        node.requests().failWith(new IllegalStateException("secret inside"));
+        problem(given().get("/v1/kv/b/k").then(), 500, "internal").body(field("detail", not(containsString("secret"))));
     }
 
     @Test

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
+import dev.gramme.http.RestNode;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.vertx.core.json.JsonObject;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuarkusTest
 class BulkDeleteResourceTest {
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ObservedCoordinator;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
@@ -24,6 +24,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import io.smallrye.mutiny.Uni;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -35,14 +36,15 @@ class DeleteOfMissingKeyTest {
     private static final Key KEY = Key.of("b", "k");
     private static final GetOutcome SPLIT = new GetOutcome.Failed(Failure.UNAVAILABLE, "r=2, and 0 owners");
 
-    private final MemoryNode node = new MemoryNode();
+    private final ObservedCoordinator node = new ObservedCoordinator(new MiniClusterCoordinator(new MiniCluster(3, 3)));
+    private final MiniClusterBuckets buckets = new MiniClusterBuckets();
     private @Nullable VersionSet found;
 
     private Reply delete(RequestOptions options) {
         PutCommand command = new PutCommand(KEY, CausalContext.EMPTY, 0, Content.delete(), options);
         Uni<Reply> reply = DeleteOfMissingKey.run(
                 RequestContext.ofOneKey(node, Reservation.UNCOUNTED),
-                node,
+                buckets,
                 command,
                 "/v1/kv/b/k",
                 (left, read) -> {
@@ -83,7 +85,7 @@ class DeleteOfMissingKeyTest {
 
     @Test
     void in_a_last_write_wins_bucket_it_writes_a_tombstone_anyway() {
-        node.set(BucketProperties.builder("b")
+        buckets.set(BucketProperties.builder("b")
                 .policy(ConflictPolicy.LAST_WRITE_WINS)
                 .quorums(2, 2)
                 .time(1)

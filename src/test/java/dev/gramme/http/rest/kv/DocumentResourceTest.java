@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
@@ -9,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
@@ -18,6 +19,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -45,19 +47,19 @@ class DocumentResourceTest {
     private static final String JSON = "application/json";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
-        node.reset();
+
         RestAssured.config = RestAssuredConfig.config()
                 .encoderConfig(
                         EncoderConfig.encoderConfig().appendDefaultContentCharsetToContentTypeIfUndefined(false));
-        given().contentType(JSON)
+        node.reset(() -> given().contentType(JSON)
                 .body("{\"conflictPolicy\":\"merge\"}")
                 .put("/v1/buckets/carts")
                 .then()
-                .statusCode(200);
+                .statusCode(200));
     }
 
     private static RequestSpecification json(String body) {
@@ -73,7 +75,9 @@ class DocumentResourceTest {
     }
 
     private void isRefused(ValidatableResponse response, int status, String detail, String hint) {
-        response.statusCode(status).body("detail", containsString(detail)).body("hint", containsString(hint));
+        response.statusCode(status)
+                .body(field("detail", containsString(detail)))
+                .body(field("hint", containsString(hint)));
         assertEquals(VersionSet.EMPTY, node.stored(Key.of("carts", "ann")));
     }
 
@@ -102,11 +106,14 @@ class DocumentResourceTest {
     @Test
     void only_changes_that_remove_or_replace_something_need_a_read() {
         patch("{\"increment\":{\"/visits\":1},\"add\":{\"/items\":\"tea\"}}").statusCode(204);
-        assertEquals(WriteMode.DIRECT, node.lastPut().mode());
+        assertEquals(WriteMode.DIRECT, node.requests().lastPut().mode());
         patch("{\"set\":{\"/name\":\"Ann\"}}").statusCode(204);
         assertEquals(
                 1,
-                ((WriteMode.AfterRead) node.lastPut().mode()).state().siblings().size());
+                ((WriteMode.AfterRead) node.requests().lastPut().mode())
+                        .state()
+                        .siblings()
+                        .size());
     }
 
     @ParameterizedTest
@@ -157,7 +164,7 @@ class DocumentResourceTest {
                 .put("/v1/kv/" + bucket + "/ann")
                 .then()
                 .statusCode(400)
-                .body("detail", containsString("only the nodes themselves write"));
+                .body(field("detail", containsString("only the nodes themselves write")));
     }
 
     @Test
@@ -279,8 +286,8 @@ class DocumentResourceTest {
                 .patch("/v1/kv/b/k")
                 .then()
                 .statusCode(415)
-                .body("detail", containsString("the bucket b has the conflictPolicy siblings"))
-                .body("hint", containsString("conflictPolicy to merge"));
+                .body(field("detail", containsString("the bucket b has the conflictPolicy siblings")))
+                .body(field("hint", containsString("conflictPolicy to merge")));
     }
 
     /** Two nodes have set the name at the same time. */
@@ -289,7 +296,9 @@ class DocumentResourceTest {
         Version eve = named("Eve", 2, counterOfEve, 100);
         VersionSet state =
                 VersionSet.EMPTY.put(CausalContext.EMPTY, ann).merge(VersionSet.EMPTY.put(CausalContext.EMPTY, eve));
-        node.restore(new RestoreOptions(MemoryNode.FENCE, false, false), List.of(keyState(state)))
+        node.real()
+                .backups()
+                .restore(new RestoreOptions(PurgeFence.NONE, false, false), List.of(keyState(state)))
                 .await()
                 .indefinitely();
     }
@@ -325,7 +334,7 @@ class DocumentResourceTest {
         given().get("/v1/kv/b/k?conflicts=true")
                 .then()
                 .statusCode(400)
-                .body("detail", containsString("does not merge documents"));
+                .body(field("detail", containsString("does not merge documents")));
     }
 
     @Test
@@ -379,7 +388,7 @@ class DocumentResourceTest {
         json("{\"visits\":1}").put(ANN);
         given().get("/v1/explain/carts/ann")
                 .then()
-                .body("merged.siblings[0].contentType", equalTo(JSON))
-                .body("merged.siblings[0].bytes", equalTo(12));
+                .body(field("merged.siblings[0].contentType", equalTo(JSON)))
+                .body(field("merged.siblings[0].bytes", equalTo(12)));
     }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.gramme.api.Json;
 import dev.gramme.api.Siblings;
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.RequestContext;
@@ -43,7 +42,7 @@ class DocumentWritesTest {
     private static final Key KEY = Key.of("carts", "ann");
     private static final String ONE_MORE = "{\"increment\":{\"/visits\":1}}";
 
-    private final MemoryNode properties = new MemoryNode();
+    private final MiniClusterBuckets properties = new MiniClusterBuckets();
     private final MiniCluster five = new MiniCluster(5, 3);
     private final NodeId first = five.owners(KEY).getFirst();
     private final NodeId last = five.owners(KEY).getLast();

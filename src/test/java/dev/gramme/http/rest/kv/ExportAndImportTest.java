@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
@@ -35,7 +35,7 @@ class ExportAndImportTest {
     private static final Bytes BINARY = Bytes.of(new byte[] {0, (byte) 0xFF, '\n', '"'});
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     String url;
@@ -69,7 +69,8 @@ class ExportAndImportTest {
 
     private void put(String bucket, Bytes key, Content content) {
         Content named = content.withIdempotencyKey(Bytes.utf8("w" + writes++));
-        node.put(new PutCommand(new Key(bucket, key), CausalContext.EMPTY, 0, named, RequestOptions.DEFAULT))
+        node.requests()
+                .put(new PutCommand(new Key(bucket, key), CausalContext.EMPTY, 0, named, RequestOptions.DEFAULT))
                 .await()
                 .indefinitely();
     }
@@ -175,7 +176,7 @@ class ExportAndImportTest {
 
     @Test
     void an_import_sets_only_the_quorums_that_were_chosen() {
-        gramme("bucket", "set", "b", "--r", "2", "--ttl", "60");
+        gramme("bucket", "set", "b", "--r", "1", "--ttl", "60");
         gramme("bucket", "set", "copy", "--index", "city=/city");
 
         gramme("import", export().toString(), "--bucket", "copy");
@@ -186,8 +187,10 @@ class ExportAndImportTest {
     @Test
     void an_import_warns_of_a_quorum_below_the_default() {
         gramme("bucket", "set", "b", "--w", "1");
+        Path file = export();
+        node.resetWithReplicas(3);
 
-        assertThat(gramme("import", export().toString(), "--bucket", "copy").err())
+        assertThat(gramme("import", file.toString(), "--bucket", "copy").err())
                 .contains("w=1, which is below the default");
     }
 

@@ -3,10 +3,7 @@ package dev.gramme.http.rest.kv;
 import static io.restassured.RestAssured.given;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.http.MemoryNode;
-import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.Index;
-import dev.gramme.model.bucket.Indexes;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.FullName;
@@ -14,14 +11,15 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
-import dev.gramme.protocol.index.Entries;
 import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.response.Response;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import jakarta.inject.Inject;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,31 +28,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The form {@code values=json} of listings and batches. */
 @QuarkusTest
 class JsonValuesResourceTest {
-    private static final Index TAG = new Index("tag", List.of("/tags/~*"), 7, true);
     private static final String STORED = "{\"z\":1.10,\n\"a\":12345678901234567890.123456789,\"tags\":[\"tea\"]}";
     private static final String SHOWN = "\"json\":" + STORED.replace("\n", "");
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     private int writes;
 
     @BeforeEach
     void fill() {
         node.reset();
-        node.set(BucketProperties.defaults("b", 3).withRecords().with(Indexes.of(List.of(TAG))));
+        given().contentType("application/json")
+                .body("{\"records\":true,\"indexes\":{\"tag\":[\"/tags/~*\"]}}")
+                .put("/v1/buckets/b")
+                .then()
+                .statusCode(200);
         for (String sort : List.of("1", "2", "3")) {
-            Key key = Key.of("b", new FullName(Bytes.utf8("k"), Bytes.utf8(sort)), node.partitions());
+            Key key = Key.of("b", new FullName(Bytes.utf8("k"), Bytes.utf8(sort)), RestNode.PARTITIONS);
             put(key, STORED);
-            Entries.of(key, node.stored(key), List.of(TAG), node.partitions())
-                    .keySet()
-                    .forEach(entry -> put(entry, ""));
         }
     }
 
     private void put(Key key, String value) {
         Content content = Content.value(Bytes.utf8(value), "text/plain").withIdempotencyKey(Bytes.utf8("w" + ++writes));
-        node.put(new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT))
+        node.requests()
+                .put(new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT))
                 .await()
                 .indefinitely();
     }
@@ -88,6 +87,12 @@ class JsonValuesResourceTest {
     @ParameterizedTest
     @ValueSource(strings = {"/v1/kv/b?", "/v1/kv/b/k/?reverse=true&", "/v1/kv/b?index=tag&equals=tea&"})
     void every_page_has_the_values_as_they_are_stored(String listing) {
+        // An index is updated in the background.
+        Awaitility.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(lines(listing + "limit=9")).hasSize(3));
         assertThat(lines(listing + "limit=1&values=json"))
                 .hasSize(3)
                 .allSatisfy(

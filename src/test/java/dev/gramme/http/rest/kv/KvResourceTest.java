@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import static dev.gramme.http.JsonField.field;
 import static io.restassured.RestAssured.given;
 import static org.hamcrest.Matchers.contains;
 import static org.hamcrest.Matchers.containsString;
@@ -14,11 +15,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.VersionSet;
 import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.RestAssured;
@@ -36,7 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @QuarkusTest
 class KvResourceTest {
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @BeforeEach
     void reset() {
@@ -57,21 +59,22 @@ class KvResourceTest {
                 .then()
                 .statusCode(204)
                 .header("Gramme-Context", notNullValue())
-                .header("ETag", "\"ace0-" + Long.toHexString(dot()) + "\"")
+                .header("ETag", storedTag())
                 .header("Gramme-Siblings", nullValue());
         Response got = given().get("/v1/kv/b/k");
         assertEquals(200, got.statusCode());
         assertArrayEquals(value, got.asByteArray());
         assertEquals("image/x-odd", got.header("Content-Type"));
         assertEquals("Théophile", got.header("Gramme-Meta-author"));
-        assertEquals("\"ace0-" + Long.toHexString(dot()) + "\"", got.header("ETag"));
+        assertEquals(storedTag(), got.header("ETag"));
         assertEquals("no-cache", got.header("Cache-Control"));
         assertTrue(got.header("Last-Modified").endsWith("GMT"));
         assertTrue(got.header("Gramme-Context").length() > 20);
     }
 
-    private long dot() {
-        return node.stored(Key.of("b", "k")).siblings().get(0).dot().counter();
+    private String storedTag() {
+        Dot dot = node.stored(Key.of("b", "k")).siblings().get(0).dot();
+        return "\"%x-%x\"".formatted(dot.actor(), dot.counter());
     }
 
     @Test
@@ -107,10 +110,10 @@ class KvResourceTest {
                 .statusCode(404)
                 .contentType("application/problem+json")
                 .header("Gramme-Context", nullValue())
-                .body("type", equalTo("urn:gramme:problem:key-not-found"))
-                .body("status", equalTo(404))
-                .body("instance", equalTo("/v1/kv/b/none"))
-                .body("hint", notNullValue());
+                .body(field("type", equalTo("urn:gramme:problem:key-not-found")))
+                .body(field("status", equalTo(404)))
+                .body(field("instance", equalTo("/v1/kv/b/none")))
+                .body(field("hint", notNullValue()));
     }
 
     @Test
@@ -142,7 +145,7 @@ class KvResourceTest {
                 .then()
                 .statusCode(300)
                 .header("ETag", equalTo(two.header("ETag")))
-                .body("siblings.deleted", hasItems(true, false));
+                .body(field("siblings.deleted", hasItems(true, false)));
         given().header("Gramme-Context", two.header("Gramme-Context"))
                 .body("three")
                 .put("/v1/kv/b/k")
@@ -180,13 +183,13 @@ class KvResourceTest {
                 .contentType("application/json")
                 .header("Vary", "Accept")
                 .header("ETag", notNullValue())
-                .body("bucket", equalTo("b"))
-                .body("key", equalTo("k"))
-                .body("siblings", hasSize(2))
-                .body("siblings.text", hasItems("a", "b"))
-                .body("siblings.value", hasItems("YQ==", "Yg=="))
-                .body("siblings[0].contentType", equalTo("text/plain"))
-                .body("context", equalTo(both.header("Gramme-Context")));
+                .body(field("bucket", equalTo("b")))
+                .body(field("key", equalTo("k")))
+                .body(field("siblings", hasSize(2)))
+                .body(field("siblings.text", hasItems("a", "b")))
+                .body(field("siblings.value", hasItems("YQ==", "Yg==")))
+                .body(field("siblings[0].contentType", equalTo("text/plain")))
+                .body(field("context", equalTo(both.header("Gramme-Context"))));
         given().header("Gramme-Context", a + "," + both.header("Gramme-Context"))
                 .body("ab")
                 .put("/v1/kv/b/k")
@@ -221,7 +224,7 @@ class KvResourceTest {
     void a_last_write_wins_bucket_has_no_siblings() {
         node.set(BucketProperties.builder("lww")
                 .policy(ConflictPolicy.LAST_WRITE_WINS)
-                .quorums(2, 2)
+                .quorums(1, 1)
                 .time(1)
                 .build());
         given().body("a").put("/v1/kv/lww/k").then().statusCode(204);
@@ -274,22 +277,23 @@ class KvResourceTest {
     @Test
     void puts_without_an_idempotency_key_get_one_each() {
         put("k", "v");
-        var first = node.lastPut().action().idempotencyKey();
+        var first = node.requests().lastPut().action().idempotencyKey();
         put("k", "v");
         assertTrue(first.size() > 12);
-        assertNotEquals(first, node.lastPut().action().idempotencyKey());
+        assertNotEquals(first, node.requests().lastPut().action().idempotencyKey());
     }
 
     @Test
     void parameters_reach_the_node() {
+        node.resetWithReplicas(3);
         given().get("/v1/kv/b/k?r=3&timeout=250&quorum=strict");
         assertEquals(
                 RequestOptions.STRICT.withR(3).withTimeoutMillis(250),
-                node.lastGet().options());
+                node.requests().lastGet().options());
         given().body("v").put("/v1/kv/b/k?w=1&quorum=sloppy");
-        assertEquals(RequestOptions.DEFAULT.withW(1), node.lastPut().options());
+        assertEquals(RequestOptions.DEFAULT.withW(1), node.requests().lastPut().options());
         given().get("/v1/kv/b/k");
-        assertEquals(RequestOptions.DEFAULT, node.lastGet().options());
+        assertEquals(RequestOptions.DEFAULT, node.requests().lastGet().options());
     }
 
     @Test
@@ -297,7 +301,7 @@ class KvResourceTest {
         put("k", "v");
         String context = given().get("/v1/kv/b/k").header("Gramme-Context");
         given().header("Gramme-Context", context).body("w").put("/v1/kv/b/k");
-        assertEquals(node.id(), node.lastPut().options().preferred());
+        assertEquals(node.id(), node.requests().lastPut().options().preferred());
     }
 
     @Test
@@ -324,7 +328,7 @@ class KvResourceTest {
                 .then()
                 .statusCode(412)
                 .contentType("application/problem+json")
-                .body("outcome", equalTo("failed"));
+                .body(field("outcome", equalTo("failed")));
         given().delete("/v1/kv/b/k");
         given().headers(absent)
                 .body("x")
@@ -397,9 +401,9 @@ class KvResourceTest {
         for (Response response : List.of(conditional, plain)) {
             response.then()
                     .statusCode(422)
-                    .body("type", equalTo("urn:gramme:problem:idempotency-key-reused"))
-                    .body("outcome", equalTo("failed"))
-                    .body("detail", containsString("idempotency key"));
+                    .body(field("type", equalTo("urn:gramme:problem:idempotency-key-reused")))
+                    .body(field("outcome", equalTo("failed")))
+                    .body(field("detail", containsString("idempotency key")));
         }
         given().get("/v1/kv/b/k").then().statusCode(200).body(equalTo("one"));
     }
@@ -416,7 +420,7 @@ class KvResourceTest {
         put("k", "theirs");
         String mine = put("k", "v1");
         given().header("Gramme-Context", mine).body("v2").put("/v1/kv/b/k");
-        given().get("/v1/kv/b/k").then().statusCode(300).body("siblings.text", contains("theirs", "v2"));
+        given().get("/v1/kv/b/k").then().statusCode(300).body(field("siblings.text", contains("theirs", "v2")));
     }
 
     private String put(String key, String value) {
@@ -439,6 +443,6 @@ class KvResourceTest {
                 .put("/v1/kv/b/k")
                 .then()
                 .statusCode(204);
-        given().get("/v1/kv/b/k").then().statusCode(300).body("siblings.text", contains("theirs", "next"));
+        given().get("/v1/kv/b/k").then().statusCode(300).body(field("siblings.text", contains("theirs", "next")));
     }
 }

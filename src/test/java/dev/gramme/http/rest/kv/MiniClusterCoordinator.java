@@ -9,21 +9,32 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /** Lets the classes of the REST API send their requests to one node of a {@link MiniCluster}. */
-final class MiniClusterCoordinator implements RequestCoordinator {
+public final class MiniClusterCoordinator implements RequestCoordinator {
     private final MiniCluster cluster;
     private final NodeId node;
+    private boolean isQuick;
     /** Runs after each get, before the request goes on. */
     Runnable afterReads = () -> {};
 
     Runnable afterWrites = () -> {};
 
+    /** Asks the first node, and lets time pass only until it answers. */
+    public MiniClusterCoordinator(MiniCluster cluster) {
+        this(cluster, cluster.ids.getFirst());
+        isQuick = true;
+    }
+
+    /** Each get and put takes until its deadline, so that its repairs and hints are finished too. */
     MiniClusterCoordinator(MiniCluster cluster, NodeId node) {
         this.cluster = cluster;
         this.node = node;
@@ -31,14 +42,16 @@ final class MiniClusterCoordinator implements RequestCoordinator {
 
     @Override
     public Uni<GetOutcome> get(GetCommand command) {
-        GetOutcome outcome = cluster.get(node, command.key(), command.options());
+        GetOutcome outcome = isQuick
+                ? await(cluster.gets, cluster.send(node, command))
+                : cluster.get(node, command.key(), command.options());
         afterReads.run();
         return Uni.createFrom().item(outcome);
     }
 
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
-        PutOutcome outcome = cluster.put(node, command);
+        PutOutcome outcome = isQuick ? await(cluster.puts, cluster.send(node, command)) : cluster.put(node, command);
         afterWrites.run();
         return Uni.createFrom().item(outcome);
     }
@@ -55,7 +68,14 @@ final class MiniClusterCoordinator implements RequestCoordinator {
 
     @Override
     public Uni<ListOutcome> list(ListCommand command) {
-        throw new UnsupportedOperationException();
+        return Uni.createFrom().item(await(cluster.lists, cluster.send(node, command)));
+    }
+
+    private <T> T await(Map<Long, T> answers, long request) {
+        for (int millis = 0; !answers.containsKey(request) && millis < 60_000; millis += DataPlane.TICK_MILLIS) {
+            cluster.pass(DataPlane.TICK_MILLIS);
+        }
+        return Objects.requireNonNull(answers.get(request), "the request got no answer");
     }
 
     @Override

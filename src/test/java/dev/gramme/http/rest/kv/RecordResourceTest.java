@@ -3,9 +3,9 @@ package dev.gramme.http.rest.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.ring.Key;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
@@ -29,16 +29,15 @@ class RecordResourceTest {
     private static final String JSON = "Content-Type: application/json";
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;
 
     @BeforeEach
     void fill() throws IOException {
-        node.reset();
-        assertEquals(
-                200, send("PUT", "/v1/buckets/orders", "{\"records\":true}").status());
+        node.reset(() -> assertEquals(
+                200, send("PUT", "/v1/buckets/orders", "{\"records\":true}").status()));
         for (String path :
                 List.of("ann", "ann/2025-12", "ann/2026-01", "ann/2026-03", "ann/2026-07", "an/1", "anna/1")) {
             assertEquals(
@@ -229,8 +228,8 @@ class RecordResourceTest {
                 List.of(204, 204, 200, 204, 204, 412, 400),
                 answers.stream().map(answer -> answer.getInteger("status")).toList());
         assertEquals("2026-01", answers.get(2).getString("sort"));
-        assertThat(node.putsTogether()).hasSize(1);
-        assertThat(node.putsTogether().getFirst())
+        assertThat(node.requests().putsTogether()).hasSize(1);
+        assertThat(node.requests().putsTogether().getFirst())
                 .map(Key::toString)
                 .containsExactlyInAnyOrder("orders/ann/a", "orders/ann/2026-01", "orders/ann/b");
     }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetOutcome;
@@ -33,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class RepeatedDeletesTest {
     private static final Key KEY = Key.of("b", "k");
 
-    private final MemoryNode properties = new MemoryNode();
+    private final MiniClusterBuckets properties = new MiniClusterBuckets();
 
     @Test
     void a_repeated_batch_that_deletes_and_puts_a_new_key_keeps_the_value() {

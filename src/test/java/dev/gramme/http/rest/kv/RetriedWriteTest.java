@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ObservedCoordinator;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -18,6 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import io.smallrye.mutiny.Uni;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -26,33 +27,34 @@ import org.junit.jupiter.api.Test;
 class RetriedWriteTest {
     private static final Key KEY = Key.of("b", "k");
 
-    private final MemoryNode node = new MemoryNode();
+    private final MiniCluster one = new MiniCluster(1, 1);
+    private final ObservedCoordinator node = new ObservedCoordinator(new MiniClusterCoordinator(one));
     private final PutCommand mine = command("once", "mine", CausalContext.EMPTY, RequestOptions.DEFAULT);
 
     @Test
     void a_retry_gets_the_first_answer_and_makes_no_new_version() {
         PutOutcome.Written first = written(mine);
-        VersionSet stored = node.stored(KEY);
+        VersionSet stored = one.held(one.ids.getFirst(), KEY);
         assertSame(first, again(mine));
-        assertEquals(stored, node.stored(KEY));
+        assertEquals(stored, one.held(one.ids.getFirst(), KEY));
     }
 
     @Test
     void the_retry_of_a_replaced_write_gets_the_first_answer_too() {
         PutOutcome.Written first = written(mine);
         written(command("theirs", "theirs", first.context(), RequestOptions.DEFAULT));
-        VersionSet stored = node.stored(KEY);
+        VersionSet stored = one.held(one.ids.getFirst(), KEY);
         assertSame(first, again(mine));
-        assertEquals(stored, node.stored(KEY));
+        assertEquals(stored, one.held(one.ids.getFirst(), KEY));
     }
 
     @Test
     void another_value_under_the_same_idempotency_key_is_refused() {
         written(mine);
         PutCommand other = command("once", "other", CausalContext.EMPTY, RequestOptions.DEFAULT);
-        assertTrue(RetriedWrite.isKeyReused(other, node.stored(KEY)));
+        assertTrue(RetriedWrite.isKeyReused(other, one.held(one.ids.getFirst(), KEY)));
         PutCommand fresh = command("new", "mine", CausalContext.EMPTY, RequestOptions.DEFAULT);
-        assertNull(RetriedWrite.find(fresh, node.stored(KEY)));
+        assertNull(RetriedWrite.find(fresh, one.held(one.ids.getFirst(), KEY)));
     }
 
     private static void assertSame(PutOutcome.Written first, PutOutcome.Written again) {

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
@@ -41,7 +40,7 @@ class StrongBucketTest {
     private static final Key KEY = Key.of("seats", "row-1");
     private static final String SELL = "{\"if\":{\"/left\":{\"atLeast\":1}},\"increment\":{\"/left\":-1}}";
 
-    private final MemoryNode properties = new MemoryNode();
+    private final MiniClusterBuckets properties = new MiniClusterBuckets();
     private final IdempotencyKeys idempotencyKeys = new IdempotencyKeys();
     private final MiniCluster five = new MiniCluster(5, 3);
     private final NodeId first = five.owners(KEY).getFirst();

@@ -2,7 +2,6 @@ package dev.gramme.http.rest.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
@@ -29,7 +28,7 @@ class UnconfirmedReadsTest {
     private static final Key KEY = Key.of("b", "k");
     private static final String OLD = "{'items':['tea'],'user':{'role':'admin'}}";
 
-    private final MemoryNode properties = new MemoryNode();
+    private final MiniClusterBuckets properties = new MiniClusterBuckets();
     private final MiniCluster five = new MiniCluster(5, 3);
     private final MiniClusterCoordinator node = new MiniClusterCoordinator(five, five.nonOwner(KEY));
     private final RequestContext context = RequestContext.ofOneKey(node, Reservation.UNCOUNTED);

@@ -3,8 +3,9 @@ package dev.gramme.http.rest.listing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ObservedCoordinator;
 import dev.gramme.http.listing.Readings;
+import dev.gramme.http.rest.kv.MiniClusterCoordinator;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -16,6 +17,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.index.IndexQuery;
 import dev.gramme.protocol.paging.IndexListing;
@@ -39,7 +41,8 @@ class IndexListingTest {
     /** A value, or one of its siblings. */
     private record Post(String key, List<Object> tags, int at) {}
 
-    private final MemoryNode node = new MemoryNode();
+    private final MiniCluster one = new MiniCluster(1, 1);
+    private final ObservedCoordinator node = new ObservedCoordinator(new MiniClusterCoordinator(one));
     private final List<Post> posts = new ArrayList<>();
     private int writes;
 
@@ -62,7 +65,7 @@ class IndexListingTest {
 
     private void storeEntries(String name) {
         Key key = Key.of("posts", name);
-        Entries.of(key, node.stored(key), List.of(INDEX), node.partitions())
+        Entries.of(key, one.held(one.ids.getFirst(), key), List.of(INDEX), one.ring.partitions())
                 .keySet()
                 .forEach(entry -> put(entry, ""));
     }
@@ -78,7 +81,8 @@ class IndexListingTest {
         do {
             IndexListing.Request asked =
                     new IndexListing.Request(query, after, limit, withValues, RequestOptions.DEFAULT);
-            IndexListing listing = new IndexListing(node::nanoTime, Reservation.UNCOUNTED, node.partitions(), asked);
+            IndexListing listing =
+                    new IndexListing(node::nanoTime, Reservation.UNCOUNTED, one.ring.partitions(), asked);
             IndexListing page = new Readings(node).run(listing.read()).await().indefinitely();
             assertThat(page.entries())
                     .hasSizeLessThanOrEqualTo(limit)
@@ -102,7 +106,7 @@ class IndexListingTest {
         Readings cutOff = new Readings(get -> Uni.createFrom().item(miss), node::list);
         IndexListing.Request asked =
                 new IndexListing.Request(query("tea", 0, 5, false), null, 9, true, RequestOptions.DEFAULT);
-        IndexListing listing = new IndexListing(() -> 0, Reservation.UNCOUNTED, node.partitions(), asked);
+        IndexListing listing = new IndexListing(() -> 0, Reservation.UNCOUNTED, one.ring.partitions(), asked);
 
         assertThatThrownBy(() -> cutOff.run(listing.read()).await().indefinitely())
                 .hasMessageContaining("no owner");

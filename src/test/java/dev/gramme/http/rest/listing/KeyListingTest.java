@@ -4,10 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ObservedCoordinator;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.listing.Readings;
 import dev.gramme.http.rest.FixedBuckets;
+import dev.gramme.http.rest.kv.MiniClusterCoordinator;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -17,6 +18,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.paging.KeyListing;
 import dev.gramme.protocol.paging.ListPosition;
 import java.util.ArrayList;
@@ -30,9 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyListingTest {
     private static final int KEYS = 50;
-    private static final int PARTITIONS = 16;
+    private static final int PARTITIONS = 8;
 
-    private final MemoryNode node = new MemoryNode();
+    private final ObservedCoordinator node = new ObservedCoordinator(new MiniClusterCoordinator(new MiniCluster(1, 1)));
 
     @BeforeEach
     void fill() {
@@ -96,7 +98,7 @@ class KeyListingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3, 15, 16})
+    @ValueSource(ints = {1, 3, 7, 8})
     void parts_cover_the_bucket_once(int parts) {
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < parts; i++) {

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
 import dev.gramme.http.RawHttp.Answer;
+import dev.gramme.http.RestNode;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.ListOutcome;
 import io.quarkus.test.common.http.TestHTTPResource;
@@ -26,17 +26,20 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @QuarkusTest
 class ListingResourceTest {
-    private static final int KEYS = 50;
+    private static final int KEYS = 20;
 
     @Inject
-    MemoryNode node;
+    RestNode node;
 
     @TestHTTPResource
     URL server;
 
     @BeforeEach
-    void fill() throws IOException {
+    void reset() {
         node.reset();
+    }
+
+    private void fill() throws IOException {
         for (int i = 0; i < KEYS; i++) {
             assertEquals(204, ask("PUT", "/v1/kv/b/key-" + i).status());
         }
@@ -52,6 +55,7 @@ class ListingResourceTest {
 
     @Test
     void links_lead_back_through_a_proxy_that_serves_the_node_below_a_path() throws IOException {
+        fill();
         String prefix = "X-Forwarded-Prefix: /store";
         for (String listing : List.of("/v1/kv/b?limit=1", "/v1/buckets")) {
             Answer answer = RawHttp.ask(server, "GET", listing, prefix);
@@ -89,15 +93,17 @@ class ListingResourceTest {
 
     @Test
     void the_links_lead_through_all_keys_once() throws IOException {
+        fill();
         List<String> keys = list("/v1/kv/b?limit=7");
         assertEquals(KEYS + 1, keys.size());
         assertEquals(KEYS + 1, new TreeSet<>(keys).size());
-        assertTrue(keys.containsAll(List.of("key-0", "key-49", "/wA=")));
+        assertTrue(keys.containsAll(List.of("key-0", "key-19", "/wA=")));
         assertEquals(List.of("/wA="), list("/v1/kv/b?prefix=%FF"));
     }
 
     @Test
     void each_part_has_a_link_of_its_own() throws IOException {
+        fill();
         List<String> keys = new ArrayList<>();
         for (Object link : get("/v1/kv/b?parts=3").getJsonArray("parts")) {
             keys.addAll(list((String) link));
@@ -107,6 +113,7 @@ class ListingResourceTest {
 
     @Test
     void values_come_with_the_context_that_replaces_them() throws IOException {
+        fill();
         JsonObject key = get("/v1/kv/c?values=true").getJsonArray("keys").getJsonObject(0);
         assertEquals("other", key.getString("key"));
         assertEquals(1, key.getJsonArray("siblings").size());
@@ -116,6 +123,7 @@ class ListingResourceTest {
 
     @Test
     void a_cursor_of_another_bucket_is_refused() throws IOException {
+        fill();
         String next = get("/v1/kv/b?limit=1").getString("next");
         assertEquals(200, ask("GET", next).status());
         assertEquals(400, ask("GET", next.replace("/b?", "/c?")).status());
@@ -145,7 +153,7 @@ class ListingResourceTest {
 
     @Test
     void a_listing_that_must_wait_for_the_index_says_when_to_try_again() throws IOException {
-        node.nextListEndsAs(new ListOutcome.Failed(Failure.OVERLOADED, "the index is still being built"));
+        node.requests().nextListEndsAs(new ListOutcome.Failed(Failure.OVERLOADED, "the index is still being built"));
         Answer answer = ask("GET", "/v1/kv/b");
         assertEquals(503, answer.status());
         assertEquals("1", answer.header("Retry-After"));
@@ -153,6 +161,7 @@ class ListingResourceTest {
 
     @Test
     void buckets_are_listed_with_their_sizes() throws IOException {
+        fill();
         JsonArray buckets = get("/v1/buckets").getJsonArray("buckets");
         assertEquals(2, buckets.size());
         assertEquals("b", buckets.getJsonObject(0).getString("bucket"));
@@ -163,6 +172,7 @@ class ListingResourceTest {
 
     @Test
     void a_bucket_with_an_estimate_of_no_keys_is_listed() throws IOException {
+        fill();
         assertEquals(204, ask("PUT", "/v1/kv/d/k").status());
         assertEquals(204, ask("DELETE", "/v1/kv/d/k").status());
         JsonObject last = get("/v1/buckets").getJsonArray("buckets").getJsonObject(2);
