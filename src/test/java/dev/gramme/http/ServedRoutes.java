@@ -5,7 +5,9 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,20 +20,28 @@ public final class ServedRoutes {
 
     private ServedRoutes() {}
 
-    /** The methods that the resources serve, by path. */
-    public static TreeMap<String, Set<String>> byPath() throws ClassNotFoundException, IOException {
-        TreeMap<String, Set<String>> served = new TreeMap<>();
+    record Route(String verb, String path, Method method) {}
+
+    /** In the order of their paths, in which a fixed segment comes before a parameter. */
+    static List<Route> all() throws ClassNotFoundException, IOException {
+        List<Route> routes = new ArrayList<>();
         for (String name : resources()) {
             Class<?> resource = Class.forName(name);
             for (Method method : resource.getDeclaredMethods()) {
-                for (String verb : METHODS) {
-                    if (isFor(verb, method)) {
-                        served.computeIfAbsent(pathOf(resource, method), path -> new TreeSet<>())
-                                .add(verb);
-                    }
-                }
+                METHODS.stream()
+                        .filter(verb -> isFor(verb, method))
+                        .forEach(verb -> routes.add(new Route(verb, pathOf(resource, method), method)));
             }
         }
+        routes.sort(Comparator.comparing(Route::path));
+        return routes;
+    }
+
+    /** The methods that the resources serve, by path. */
+    public static TreeMap<String, Set<String>> byPath() throws ClassNotFoundException, IOException {
+        TreeMap<String, Set<String>> served = new TreeMap<>();
+        all().forEach(route ->
+                served.computeIfAbsent(route.path(), path -> new TreeSet<>()).add(route.verb()));
         return served;
     }
 

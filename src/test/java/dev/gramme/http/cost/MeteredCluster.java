@@ -3,10 +3,7 @@ package dev.gramme.http.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.http.AuditLog;
-import dev.gramme.http.BodyMemory;
-import dev.gramme.http.RequestRunner;
-import dev.gramme.http.RestServer;
+import dev.gramme.http.RestApi;
 import dev.gramme.http.dynamodb.Answer;
 import dev.gramme.http.dynamodb.DynamoDbServer;
 import dev.gramme.http.dynamodb.RawClient;
@@ -42,11 +39,11 @@ final class MeteredCluster implements AutoCloseable {
         }
         NodeConfig config = new NodeConfig(
                 setting -> NodeConfig.Given.of(setting.name().equals("dynamodb") ? "true" : null, "test"));
-        AuditLog audit = new AuditLog();
-        RequestRunner runner = new RequestRunner(new SimpleMeterRegistry(), audit, new BodyMemory(256 << 20));
         Router router = Router.router(vertx);
         DynamoDbServer.addRoute(router, config, node);
-        RestServer.addDataRoutes(router, config, node, /* bulkDeletes= */ null, runner, audit);
+        RestApi api = new RestApi(config, node, new SimpleMeterRegistry());
+        api.addFilters(router);
+        api.addRoutes(router);
         url = "http://127.0.0.1:"
                 + vertx.createHttpServer()
                         .requestHandler(router)
