@@ -7,27 +7,24 @@ final class HedgeBudget {
     /** The size of the bucket. It covers the burst of hedges when a node suddenly stops answering. */
     static final int MOST_KEPT = 50;
 
-    /** How far writes may overdraw the bucket. Nothing else is paid for until that debt is earned back. */
-    static final int RESERVED_FOR_WRITES = 50;
+    /** The size of the bucket for the fallbacks of writes, which come later and so are fewer. */
+    static final int MOST_KEPT_FOR_WRITES = 30;
 
-    private double left = MOST_KEPT;
+    private final int size;
+    private double left;
+
+    HedgeBudget(int size) {
+        this.size = size;
+        this.left = size;
+    }
 
     void earn() {
-        left = Math.min(MOST_KEPT, left + SHARE);
+        left = Math.min(size, left + SHARE);
     }
 
     /** @param isEarly whether the request is only slightly late. Such hedges leave half of the bucket to the others */
     boolean take(boolean isEarly) {
-        return takeAbove(isEarly ? MOST_KEPT / 2 : 0);
-    }
-
-    /** Pays for a write that would fail without another node. */
-    boolean takeForWrite() {
-        return takeAbove(-RESERVED_FOR_WRITES);
-    }
-
-    private boolean takeAbove(int floor) {
-        if (left - 1 < floor) {
+        if (left - 1 < (isEarly ? size / 2 : 0)) {
             return false;
         }
         left--;

@@ -16,7 +16,10 @@ public final class Hedging {
 
     private final Map<RequestKind, UsualLatency> usual = new EnumMap<>(RequestKind.class);
     private final SlowNodes slowNodes = new SlowNodes();
-    private final HedgeBudget budget = new HedgeBudget();
+    private final HedgeBudget budget = new HedgeBudget(HedgeBudget.MOST_KEPT);
+
+    /** Only the fallbacks of awaited writes draw on this. They also use up {@link #budget}, but don't depend on it. */
+    private final HedgeBudget writeBudget = new HedgeBudget(HedgeBudget.MOST_KEPT_FOR_WRITES);
 
     /** When the budget last paid for a fallback, and when that request was sent. */
     private long paidNanos;
@@ -26,6 +29,7 @@ public final class Hedging {
     /** Notes that a request begins, which adds to the budget. */
     public void earn() {
         budget.earn();
+        writeBudget.earn();
     }
 
     /** Its samples leave out the round trips to other sites, and answers that came after another node's. */
@@ -60,8 +64,8 @@ public final class Hedging {
     }
 
     /**
-     * @param isAwaitedWrite whether a client still waits for this plain write. It may then use a reserve, because the
-     *     hedges of reads empty the budget just when a node has crashed
+     * @param isAwaitedWrite whether a client still waits for this plain write. It then has its own budget, because the
+     *     hedges of reads empty the common one just when a node has crashed
      */
     public boolean mayAskFallback(RequestKind kind, boolean isAwaitedWrite, long sentNanos, long nowNanos) {
         if (usual(kind).isOutrun(sentNanos, nowNanos)) {
@@ -69,7 +73,9 @@ public final class Hedging {
         }
         // The records of a batch were sent together, and must go to a fallback together.
         if (sentNanos != paidSentNanos || nowNanos != paidNanos) {
-            if (!(isAwaitedWrite ? budget.takeForWrite() : budget.take(/* isEarly= */ false))) {
+            boolean isPaid = budget.take(/* isEarly= */ false);
+            isPaid |= isAwaitedWrite && writeBudget.take(/* isEarly= */ false);
+            if (!isPaid) {
                 return false;
             }
             paidSentNanos = sentNanos;

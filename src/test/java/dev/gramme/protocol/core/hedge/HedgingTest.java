@@ -69,10 +69,10 @@ class HedgingTest {
     }
 
     @Test
-    void writes_overdraw_the_budget_by_a_bounded_reserve() {
+    void hedges_leave_writes_a_bounded_budget_for_fallbacks() {
         hedges(1_000, 20);
         assertThat(IntStream.range(0, 1_000).filter(sent -> hedging.mayAskFallback(KIND, true, sent, 400 * MILLI)))
-                .hasSize(HedgeBudget.RESERVED_FOR_WRITES);
+                .hasSize(HedgeBudget.MOST_KEPT_FOR_WRITES);
     }
 
     @Test
