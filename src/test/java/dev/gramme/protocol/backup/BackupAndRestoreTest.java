@@ -14,7 +14,11 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
@@ -91,6 +95,23 @@ class BackupAndRestoreTest {
         five.restore(five.nonOwner(key), List.of(record(key, backup)));
         five.pass(LONG_ENOUGH_MILLIS);
         five.owners(key).forEach(each -> assertEquals(List.of("new"), MiniCluster.texts(five.held(each, key))));
+    }
+
+    @Test
+    void a_node_that_reaches_no_owner_does_not_restore_over_a_write_with_a_reused_dot() {
+        Key key = Key.of("b", "k");
+        NodeId owner = five.owners(key).getFirst();
+        Dot reused = five.put(owner, key, CausalContext.EMPTY, "new").dot();
+        Version old = new Version(
+                new Dot(reused.actor(), reused.counter() + 5), 1, Content.value(Bytes.utf8("old"), "text/plain"));
+        VersionSet backup = VersionSet.EMPTY.put(five.held(owner, key).context(), old);
+        five.owners(key).forEach(five::down);
+        long request = five.restore(five.nonOwner(key), List.of(record(key, backup)));
+        five.pass(1_000);
+        five.heal();
+        five.pass(LONG_ENOUGH_MILLIS);
+        assertEquals(List.of("new"), MiniCluster.texts(five.held(owner, key)));
+        assertEquals(Failure.UNAVAILABLE, five.restores.get(request).failure());
     }
 
     @Test

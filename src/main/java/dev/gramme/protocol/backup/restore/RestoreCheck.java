@@ -18,6 +18,10 @@ import java.util.List;
 final class RestoreCheck {
     private RestoreCheck() {}
 
+    static RestoreOutcome unconfirmed(Key key) {
+        return new RestoreOutcome(GetOutcome.UNCONFIRMED.failure(), key + ": " + GetOutcome.UNCONFIRMED.detail());
+    }
+
     /** A read must find the backup's values, or something that has replaced them. */
     static RestoreOutcome judge(
             Message.KeyState keyState, Action.Restore restore, GetOutcome outcome, EventContext began) {
@@ -30,7 +34,11 @@ final class RestoreCheck {
                     ? RestoreOutcome.RESTORED
                     : new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
         }
-        VersionSet found = ((GetOutcome.Read) outcome).replicaState();
+        GetOutcome.Read read = (GetOutcome.Read) outcome;
+        if (!read.isConfirmed()) {
+            return unconfirmed(key);
+        }
+        VersionSet found = read.replicaState();
         ClusterState cluster = began.cluster();
         long now = began.now().wallMillis();
         List<Version> values = restore.state().unexpired(now).values();

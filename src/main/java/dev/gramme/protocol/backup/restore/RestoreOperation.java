@@ -219,6 +219,9 @@ public final class RestoreOperation {
         if (outcome instanceof GetOutcome.Failed failed && failed.failure() != Failure.DATA_LOST) {
             return new RestoreOutcome(failed.failure(), keyState.key() + ": " + failed.detail());
         }
+        if (outcome instanceof GetOutcome.Read read && !read.isConfirmed()) {
+            return RestoreCheck.unconfirmed(keyState.key());
+        }
         VersionSet present = outcome instanceof GetOutcome.Read read ? read.replicaState() : VersionSet.EMPTY;
         if (!ReusedDots.areIn(present, keyState.state())) {
             page.merged.put(keyState.key(), keyState);
