@@ -60,9 +60,6 @@ final class Artifacts {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            // The fixture leaves out Netty's native libraries, but TLS needs one of their classes.
-            Host.HERE.run("cp target/quarkus-app/lib/main/*native-unix-common* '" + released
-                    + "/target/quarkus-app/lib/main'");
             Host.HERE.after("cd '" + released + "'").run("""
                     printf '#!/bin/sh\\ntouch "$2/gramme.jvm"\\n' > src/main/packages/start-cache.sh
                     printf 'gramme\\ndeploy/systemd\\n' > .ci/release/contents.txt

@@ -23,13 +23,22 @@ public final class ReleasedBuild {
     /** Unpacks the program below {@code directory}. */
     public static Program.Build unpack(Release release, Path directory) throws IOException {
         release.unpack("program", directory);
-        for (String library : Files.readAllLines(directory.resolve("libraries.txt"))) {
+        for (String library : librariesIn(directory)) {
             Path wanted = directory.resolve(library);
             Files.createDirectories(Objects.requireNonNull(wanted.getParent()));
             Files.copy(ofThisBuild(Path.of(library)), wanted);
         }
         return new Program.Build(
                 directory.resolve("quarkus-run.jar"), Program.own().javaFlags());
+    }
+
+    /** The fixture's list leaves out Netty's native libraries, but TLS needs one of their classes. */
+    private static List<String> librariesIn(Path directory) throws IOException {
+        return Files.readAllLines(directory.resolve("libraries.txt")).stream()
+                .flatMap(library -> artifact(Path.of(library)).equals("io.netty.netty-transport")
+                        ? Stream.of(library, library.replace("-transport-", "-transport-native-unix-common-"))
+                        : Stream.of(library))
+                .toList();
     }
 
     /** Returns the library of the same name in this build, whatever its version and directory. */
