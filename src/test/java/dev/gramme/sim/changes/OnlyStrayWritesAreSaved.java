@@ -3,9 +3,9 @@ package dev.gramme.sim.changes;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.replica.StrayWrites;
-import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.Holdings;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,10 +62,15 @@ public final class OnlyStrayWritesAreSaved {
     }
 
     private @Nullable Excuse excuseForLoss(Acknowledged write, int copies) {
-Key copy = StrayWrites.keyOfCopy(write.key, write.value, cluster.rings().settled());
+        Key copy = StrayWrites.keyOfCopy(write.key, write.value, cluster.rings().settled());
         return cluster.history()
                 .losses()
-                .excuseForMissing(Holdings.withAnyKey(key -> key.equals(write.key) || key.equals(copy)), copies, write.beganNanos, write.answeredNanos, Long.MAX_VALUE);
+                .excuseForMissing(
+                        Holdings.withAnyKey(key -> key.equals(write.key) || key.equals(copy)),
+                        copies,
+                        write.beganNanos,
+                        write.answeredNanos,
+                        Long.MAX_VALUE);
     }
 
     private boolean isBroken(boolean holds, @Nullable Excuse excuse) {

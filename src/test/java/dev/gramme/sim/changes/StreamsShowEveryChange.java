@@ -20,12 +20,12 @@ import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Shard;
-import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.Feature;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Losses;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -155,8 +155,12 @@ public final class StreamsShowEveryChange {
                                         getClass(),
                                         cluster.history()
                                                 .losses()
-                                                .excuseForMissing(Holdings.withVersion(event.key(), write.dot), 
-                                                        copiesOf(write), write.sentNanos, write.nanos, Long.MAX_VALUE))
+                                                .excuseForMissing(
+                                                        Holdings.withVersion(event.key(), write.dot),
+                                                        copiesOf(write),
+                                                        write.sentNanos,
+                                                        write.nanos,
+                                                        Long.MAX_VALUE))
                         && !value.replicaState()
                                 .context()
                                 .join(cluster.history().purgedStates().context(event.key()))

@@ -18,7 +18,6 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
-import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -27,6 +26,7 @@ import dev.gramme.sim.backups.RestoredBackup;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Losses;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,8 +179,12 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
         if (Bucket.isStrong(write.key) && losses.excuseForStrongKey(write.key) instanceof Excuse lostVotes) {
             return lostVotes;
         }
-        return losses.excuseForMissing(Holdings.withKey(write.key), 
-                write.majority > 0 ? write.majority : write.w, write.askedNanos, write.answeredNanos, nowNanos());
+        return losses.excuseForMissing(
+                Holdings.withKey(write.key),
+                write.majority > 0 ? write.majority : write.w,
+                write.askedNanos,
+                write.answeredNanos,
+                nowNanos());
     }
 
     /** Nodes that return after a forced removal take sloppy writes until they hear of it, but are no members. */

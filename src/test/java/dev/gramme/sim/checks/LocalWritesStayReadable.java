@@ -7,10 +7,10 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Dot;
-import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
+import dev.gramme.sim.history.Holdings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -89,7 +89,12 @@ public final class LocalWritesStayReadable extends LiveChecker {
                 .toList();
         if (judges(cluster.history()
                         .losses()
-                        .excuseForMissing(Holdings.withVersion(write.key, write.dot), write.w, write.askedNanos, write.answeredNanos, nowNanos()))
+                        .excuseForMissing(
+                                Holdings.withVersion(write.key, write.dot),
+                                write.w,
+                                write.askedNanos,
+                                write.answeredNanos,
+                                nowNanos()))
                 && 2 * without.size() > near.size()) {
             addFinding(write.dot + " of " + write.key + " was acknowledged by " + write.asked
                     + ", but of its site's owners " + near + " in ring " + ring.version() + ", " + without

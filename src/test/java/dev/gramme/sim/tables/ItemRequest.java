@@ -22,12 +22,12 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.table.ItemRouting;
 import dev.gramme.protocol.transaction.Transaction;
-import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -179,7 +179,8 @@ final class ItemRequest {
         History history = cluster.history();
         if (table.isAlwaysWritable()) {
             return history.losses()
-                    .excuseForMissing(Holdings.withKey(key), 
+                    .excuseForMissing(
+                            Holdings.withKey(key),
                             copies(),
                             beganNanos,
                             answeredNanos,

@@ -2,10 +2,10 @@ package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Version;
-import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.VersionLedger;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
@@ -73,7 +73,13 @@ public final class RetriesKeepLaterWrites implements Checker {
 
     private static @Nullable Excuse excuse(Write.Attempt first, Version last, History history) {
         VersionLedger.KnownVersion retry = history.ledger().require(last.dot());
-        return history.losses().excuseForMissing(Holdings.withKey(retry.key()), 1, first.invokedNanos(), first.answeredNanos(), retry.atNanos())
+        return history.losses()
+                                .excuseForMissing(
+                                        Holdings.withKey(retry.key()),
+                                        1,
+                                        first.invokedNanos(),
+                                        first.answeredNanos(),
+                                        retry.atNanos())
                         != null
                 ? Excuse.RETRY_FORGOTTEN
                 : history.ledger().forgetting().excuseForRetry(version(first, history), retry);

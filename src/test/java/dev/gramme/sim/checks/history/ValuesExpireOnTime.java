@@ -3,11 +3,11 @@ package dev.gramme.sim.checks.history;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.NodeTimes;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
@@ -106,7 +106,8 @@ public final class ValuesExpireOnTime implements Checker {
         long endMillis = endMillis(renewal.invokedNanos(), renewal.ttlSeconds())
                 + aheadMillis(renewal, history.times()).min().orElse(0);
         Excuse loss = history.losses()
-                .excuseForMissing(Holdings.withKey(read.key()), 
+                .excuseForMissing(
+                        Holdings.withKey(read.key()),
                         Math.min(2, history.replicas()),
                         renewal.invokedNanos(),
                         renewal.answeredNanos(),
