@@ -27,7 +27,6 @@ final class Hindrances {
             Excuse.NODE_DOWN,
             Excuse.NODE_CUT_OFF,
             Excuse.MESSAGE_LOST,
-            Excuse.INJECTED_FAILURE,
             Excuse.DISK_SLOW,
             Excuse.NODE_RETURNING,
             Excuse.NOT_IN_RING);

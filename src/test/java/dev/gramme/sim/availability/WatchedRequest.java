@@ -112,10 +112,6 @@ public final class WatchedRequest {
         }
     }
 
-    public void hinder(NodeId node) {
-        hindrances.add(node, Excuse.INJECTED_FAILURE);
-    }
-
     /** Returns why the request may have failed; null if it had to succeed. */
     public @Nullable Excuse excuse() {
         if (isCrowded()) {

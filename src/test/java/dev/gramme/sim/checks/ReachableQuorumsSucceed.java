@@ -1,5 +1,6 @@
 package dev.gramme.sim.checks;
 
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyCommand;
 import dev.gramme.model.request.PutCommand;
@@ -71,11 +72,6 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         inFlight.forEach(request -> request.observeQueue(process));
     }
 
-    /** Records an injected failure, so that the requests in flight need not count on this node. */
-    public void hinder(NodeId node) {
-        inFlight.forEach(request -> request.hinder(node));
-    }
-
     private void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
         switch (message) {
             case Message.Requests bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
@@ -98,6 +94,11 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         boolean isOfWorkload = !hasWorkloadEnded;
         Consumer<Object> end = outcome -> {
             if (inFlight.remove(request)) {
+                if (outcome instanceof PutOutcome.Failed failed
+                        && failed.failure() == Failure.LATE_ATTEMPT
+                        && command.options().attempt() == null) {
+                    addFinding(request + "; it was no hedge, but got " + outcome);
+                }
                 Excuse excuse = judge(request, outcome);
                 if (isOfWorkload) {
                     tally().requested(isPut, excuse);

@@ -38,8 +38,6 @@ public enum Excuse {
     NODE_CUT_OFF,
     /** A message to or from a node that the request needed was lost or late. */
     MESSAGE_LOST,
-    /** The simulator made a call fail at a node that the request needed. */
-    INJECTED_FAILURE,
     /** A disk that the request needed was slow or failing. */
     DISK_SLOW,
     /** A disk that the request needed was full or unreadable. */

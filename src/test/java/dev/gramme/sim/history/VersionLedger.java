@@ -11,6 +11,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -183,7 +184,7 @@ public final class VersionLedger {
         return first.siblings() + later <= RetryWindow.DEFAULT.replacedWrites() / 2;
     }
 
-    public Iterable<KnownVersion> all() {
+    public Collection<KnownVersion> all() {
         return versions.values();
     }
 

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 
 /** Checks that no node blames a put, a delete or a document's addition that has nothing wrong with it. */
 public final class ValidWritesAreAccepted implements Checker {
+    private static final int MANY_SIBLINGS = 32;
+
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
@@ -29,8 +31,12 @@ public final class ValidWritesAreAccepted implements Checker {
 
     private static boolean isWrong(Failure failure, Write write, History history) {
         return switch (failure) {
-            // Hedged copies may be late, and blind writes pile up while reads fail.
-            case LATE_ATTEMPT, TOO_MANY_SIBLINGS -> false;
+            // ReachableQuorumsSucceed checks that only hedged copies are called late.
+            case LATE_ATTEMPT -> false;
+            // Blind writes pile up while reads fail. A few sides of a network partition then exceed the limit together.
+            case TOO_MANY_SIBLINGS ->
+                history.ledger().all().stream()
+                        .noneMatch(known -> known.key().equals(write.key()) && known.siblings() >= MANY_SIBLINGS);
             // If faulty memory has altered the first attempt's value, its retry looks like another write.
             case IDEMPOTENCY_KEY_REUSED -> !history.ledger().isAnyAltered(write);
             default -> failure.isSameEverywhere();
