@@ -54,7 +54,7 @@ report_steps() {
 # Makes a small start cache unless there is one for this JVM. That takes less time than it saves five nodes.
 ensure_start_cache() {
   local app="$root/target/quarkus-app"
-  find_java jdk || no_java
+  find_java any || no_java
   lock
   if ! cmp -s "$JAVA_HOME/release" "$app/gramme.jvm"; then
     say "making a start cache for the nodes ..."

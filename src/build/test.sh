@@ -45,11 +45,12 @@ run_compiled_tests() {
   local units status=0
   # The two builds may need the same download.
   local locks=(-Daether.syncContext.named.factory=file-lock -Daether.syncContext.named.nameMapper=file-gav)
-  run_maven "${locks[@]}" surefire:test@default-test surefire:test@rest-test &
+  run_maven "${locks[@]}" surefire:test@default-test &
   units=$!
   rm -f "$root/target/quarkus-app/gramme.jvm"
   ensure_start_cache
-  run_maven "${locks[@]}" surefire:test@simulator-test failsafe:integration-test failsafe:verify || status=$?
+  run_maven "${locks[@]}" surefire:test@rest-test surefire:test@simulator-test \
+    failsafe:integration-test failsafe:verify || status=$?
   wait "$units" || status=$?
   return "$status"
 }

@@ -22,7 +22,9 @@ public final class JvmFlags {
 
     private static final List<String> SMALL_COLLECTOR = List.of("-XX:+UseSerialGC");
 
-    private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m ";
+    /** Most of the code that a start runs never runs again, so it is compiled only once it is hot. */
+    private static final String QUICK_START =
+            "-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:CompileThresholdScaling=5 ";
 
     private JvmFlags() {}
 
