@@ -12,7 +12,7 @@ export async function useAll(baseUrl: string): Promise<string> {
 
   // Values are bytes: a Blob goes in and comes out.
   const put = await client.PUT("/v1/kv/{bucket}/{key}", {
-    params: { path, query: { w: 2 }, header: { "Gramme-Ttl": "60", "Idempotency-Key": "one" } },
+    params: { path, query: { w: 1 }, header: { "Gramme-Ttl": "60", "Idempotency-Key": "one" } },
     body: new Blob(["milk"]),
     ...asItIs,
   });

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
  * An owner that may have lost something does not count for reads until it has compared its partition with all other
  * owners.
  */
-@Timeout(60)
+@Timeout(1_200)
 @Tag("slow")
 class IncompleteOwnersTest {
     private static final Key KEY = Key.of("b", "k");

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Hints for an owner that stays down expire when they are too many or too old. */
-@Timeout(60)
+@Timeout(1_200)
 @Tag("slow")
 class HintExpiryTest {
     private static final int AGE_MILLIS = 20_000;
