@@ -73,6 +73,10 @@ public final class TwoOwners {
         final ExchangeResponder serving;
         public boolean writable = true;
         public boolean unreadable;
+
+        boolean areStatesUnreadable;
+        boolean isLogRefusing;
+
         /** Admits the exchanges that this owner begins. */
         public final TestBudget exchangeGate = new TestBudget();
         /** Admits the answers of this owner. */
@@ -120,11 +124,11 @@ public final class TwoOwners {
 
         void merge(Key key, VersionSet state) {
             int partition = ring.partitionOf(key);
-            trees.set(partition, key, ownState(partition, key).mergeAndRemember(state));
+            trees.set(partition, key, held(partition, key).mergeAndRemember(state));
         }
 
         public VersionSet stateOf(String key) {
-            return ownState(ring.partitionOf(Key.of("b", key)), Key.of("b", key));
+            return held(ring.partitionOf(Key.of("b", key)), Key.of("b", key));
         }
 
         EventContext event() {
@@ -137,7 +141,11 @@ public final class TwoOwners {
         }
 
         @Override
-        public VersionSet ownState(int partition, Key key) {
+        public @Nullable VersionSet ownState(int partition, Key key) {
+            return areStatesUnreadable ? null : held(partition, key);
+        }
+
+        private VersionSet held(int partition, Key key) {
             return trees.states(partition).getOrDefault(key, VersionSet.EMPTY);
         }
 
@@ -159,7 +167,7 @@ public final class TwoOwners {
         public List<WriteId> merge(int partition, List<Message.KeyState> entries, EventContext event) {
             List<Mutation> mutations = new ArrayList<>();
             for (Message.KeyState entry : entries) {
-                VersionSet own = ownState(partition, entry.key());
+                VersionSet own = held(partition, entry.key());
                 mutations.add(new Mutation.SetState(partition, entry.key(), own.mergeAndRemember(entry.state())));
             }
             return List.of(event.out().persist(mutations));
@@ -222,7 +230,8 @@ public final class TwoOwners {
             List<WriteId> writeIds = List.copyOf(toPersist);
             toPersist.clear();
             writeIds.forEach(writeId -> {
-                writeWaiters.ended(writeId, writable ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL, event());
+                writeWaiters.ended(
+                        writeId, writable && !isLogRefusing ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL, event());
                 eventIsOver();
             });
         }

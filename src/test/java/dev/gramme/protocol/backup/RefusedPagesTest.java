@@ -27,6 +27,7 @@ import dev.gramme.protocol.message.VoteRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,7 +55,9 @@ class RefusedPagesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "HINTS")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"HINTS", "SNAPSHOT"})
     void a_lost_partition_is_refused(BackupSection section) {
         disk.losses.setDamaged(partition, IncompletePartitions.NONE, true);
 
@@ -119,6 +122,15 @@ class RefusedPagesTest {
                 .returns(true, RestoreOutcome::outdated)
                 .returns(false, RestoreOutcome::isRestored);
         assertThat(disk.owned).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STATES, NOT_OWNER", "HINTS, OK"})
+    void a_node_that_is_no_owner_gives_only_its_hints(BackupSection section, ReplicaStatus status) {
+        MiniCluster two = new MiniCluster(2, 1);
+
+        assertThat(two.backUp(two.nonOwner(KEY), partition, section, null).status())
+                .isEqualTo(status);
     }
 
     private long restore(VersionSet state, boolean isCheck) {

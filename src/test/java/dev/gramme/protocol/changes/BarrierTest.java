@@ -16,13 +16,18 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class BarrierTest {
     private final StreamNode node = new StreamNode(true);
+    private boolean isIdle;
     private final Barrier barrier = new Barrier(
-            SHARD, new ChangeStream(true, 8, SHARD.stream()), new StreamClient(node, node.client, "run"), () -> {});
+            SHARD,
+            new ChangeStream(true, 8, SHARD.stream()),
+            new StreamClient(node, node.client, "run"),
+            () -> isIdle = true);
     private final List<Boolean> results = new ArrayList<>();
 
     @BeforeEach
@@ -76,6 +81,25 @@ class BarrierTest {
 
         answer(proposal.target().owners(FiveNodes.PARTITION), true);
         assertThat(results).containsExactly(true);
+    }
+
+    @Test
+    void a_caller_gets_its_round_after_the_earlier_one_has_timed_out() {
+        barrier.await(9_000, results::add);
+        node.keys.pass(2_100);
+        answer(FiveNodes.OWNERS, true);
+
+        assertThat(results).containsExactly(false, true);
+        assertThat(isIdle).isFalse();
+        node.keys.pass(Barrier.REPEAT_MILLIS);
+        assertThat(isIdle).isTrue();
+    }
+
+    @Test
+    void a_caller_beyond_the_limit_fails_at_once() {
+        IntStream.rangeClosed(0, ChangeStreams.MAX_WAITING_READERS).forEach(i -> await());
+
+        assertThat(results).containsExactly(false);
     }
 
     private long round() {

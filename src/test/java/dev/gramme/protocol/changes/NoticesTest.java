@@ -189,6 +189,17 @@ class NoticesTest implements PartialEffects {
         assertThat(sent).containsExactly(new ShardMessage.Flushed(1, SHARD, 0, 1, true));
     }
 
+    @Test
+    void the_notice_of_a_forgotten_stream_is_dropped() {
+        change();
+        cluster = cluster.withBuckets(Catalogue.EMPTY.with(BucketProperties.defaults("b", 3)));
+        notices.tick(atSecond(0));
+        notices.tick(atSecond(1));
+
+        assertThat(sent).isEmpty();
+        assertThat(outbox.count()).isZero();
+    }
+
     private void change() {
         outbox.apply(notices.entriesFor(
                 new Mutation.SetState(FiveNodes.PARTITION, Key.of("b", "k"), documentOf(7)),

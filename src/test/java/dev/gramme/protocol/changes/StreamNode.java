@@ -36,6 +36,7 @@ final class StreamNode implements ChangeStreams.Node {
     final ChangeStream stream;
     ClusterView view = FiveNodes.without().view();
     ChangeStreams streams;
+    Consumer<Consumer<Boolean>> comparison = then -> then.accept(true);
 
     private int runs;
 
@@ -76,7 +77,7 @@ final class StreamNode implements ChangeStreams.Node {
     List<String> readAll() {
         List<String> values = new ArrayList<>();
         Position position = Position.first(SHARD);
-        for (int i = 0; i < 3; i++) {
+        for (int i = 0; i < 4; i++) {
             ChangesOutcome outcome = read(position);
             assertThat(outcome).isNotInstanceOf(ChangesOutcome.Gone.class);
             if (outcome instanceof ChangesOutcome.Found found) {
@@ -100,7 +101,7 @@ final class StreamNode implements ChangeStreams.Node {
 
     @Override
     public void compareBuckets(Consumer<Boolean> then) {
-        then.accept(true);
+        comparison.accept(then);
     }
 
     @Override

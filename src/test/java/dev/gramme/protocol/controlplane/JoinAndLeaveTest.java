@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -314,5 +315,28 @@ class JoinAndLeaveTest {
         assertEquals(
                 Set.of(ControlCluster.node(2), ControlCluster.node(3), ControlCluster.node(4)),
                 cluster.at(1).peers.keySet());
+    }
+
+    @Test
+    void a_join_without_seeds_or_during_another_join_is_refused() {
+        Process lonely = cluster.start(6, Setup.UNLISTED);
+        join(lonely);
+        assertThat(error(lonely)).contains("no seed was named");
+
+        join(lonely, ControlCluster.address(1));
+        join(lonely, ControlCluster.address(2));
+        assertThat(error(lonely)).contains("already about to join", ControlCluster.address(1));
+    }
+
+    @Test
+    void a_join_reports_the_refusal_of_its_seed() {
+        ControlCluster one = new ControlCluster(1, 5);
+        one.start(1);
+        one.run(12_000);
+        Process foreign = one.start(2, new Setup("other", 32, 3, 100, false));
+        join(foreign, ControlCluster.address(1));
+        one.run(1_500);
+
+        assertThat(error(foreign)).contains("n1 refuses this node", "'other'");
     }
 }

@@ -5,6 +5,7 @@ import static dev.gramme.protocol.coordinator.FiveNodes.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
@@ -14,11 +15,18 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RecordingEffects;
@@ -35,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +161,28 @@ class BadSectorRepairTest {
         assertThat(out.sent)
                 .containsExactly(new Message.ReplicaPutReply(
                         1, isUnchecked ? ReplicaStatus.INCOMPLETE : ReplicaStatus.NOT_OWNER));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_owner_vouches_only_after_its_last_page(boolean breaks) {
+        VersionSet large =
+                Register.alone(new Version(new Dot(7, 1), 1, Content.value(Bytes.of(new byte[300_000]), "")));
+        List.of("a", "b", "c")
+                .forEach(name -> lastDisk.apply(new Mutation.SetState(PARTITION, Key.of("b", name), large)));
+        RecordingEffects out = new RecordingEffects();
+        EventContext event = new EventContext(cluster, new Now(0, 0), out);
+        WitnessRequest request =
+                new WitnessRequest(1, PARTITION, cluster.view().ring().hash());
+        CopyWitness witness = witnesses.get(LAST);
+        witness.handle(SELF, request, event);
+        witness.tick(event);
+        lastDisk.broken = breaks;
+        IntStream.range(0, 5).forEach(i -> witness.tick(event));
+        witness.handle(SELF, request, event);
+
+        assertThat(out.sent)
+                .endsWith(new Message.ReplicaPutReply(1, breaks ? ReplicaStatus.STORAGE_BROKEN : ReplicaStatus.OK));
     }
 
     private boolean isSetAsideWithin(long moreMillis) {

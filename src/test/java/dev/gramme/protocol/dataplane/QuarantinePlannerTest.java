@@ -1,5 +1,6 @@
 package dev.gramme.protocol.dataplane;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,10 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -334,6 +338,38 @@ class QuarantinePlannerTest {
         assertEquals(
                 Set.of(new Mutation.DropHint(P, kept.getFirst(), owner), new Mutation.DropHint(P, key(99), owner)),
                 Set.copyOf(drops.mutations()));
+    }
+
+    @Test
+    void a_store_that_breaks_after_the_search_is_not_taken_for_empty() {
+        mint(key(1), null);
+        QuarantinePlanner planner = quarantine();
+        assertTrue(IntStream.range(0, 100).anyMatch(page -> find(planner, P)));
+        assertThat(planner.mintedInThisRun(P + 1)).as("another partition").isNull();
+        disk.broken = true;
+
+        assertThat(planner.mintedInThisRun(P)).isNull();
+    }
+
+    @Test
+    void an_abandoned_search_gives_way_to_another_partition() {
+        QuarantinePlanner planner = quarantine();
+        find(planner, P);
+        planner.findMinted(P + 1, new EventContext(NoPurges.cluster(cluster.view()), new Now(6_000_000_000L, 1), out));
+
+        assertFalse(planner.isSearching(P));
+        assertTrue(planner.isSearching(P + 1));
+    }
+
+    @Test
+    void a_hint_with_old_and_new_siblings_keeps_only_the_new() {
+        Dot minted = mint(key(1), owner);
+        VersionSet old = Register.alone(new Version(new Dot(7, 1), 1, Content.value(Bytes.EMPTY, "")));
+        disk.apply(new Mutation.SetHint(P, key(1), owner, hints.read(P, key(1)).merge(old)));
+
+        assertThat(quarantine().withoutHints(P, PROMISED, true).mutations())
+                .map(QuarantinePlannerTest::dots)
+                .containsExactly(List.of(minted));
     }
 
     private static PurgeFences promised() {

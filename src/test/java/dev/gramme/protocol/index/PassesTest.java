@@ -2,33 +2,50 @@ package dev.gramme.protocol.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Views;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.RecordingEffects;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.dataplane.EmptyOutboxStore;
+import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.outbox.DeliveryQueue;
+import dev.gramme.protocol.outbox.EntryState;
 import dev.gramme.testing.generators.TestBudget;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class PassesTest implements IndexStore {
-    private final ClusterState cluster = FiveNodes.without();
+    private static final List<Index> INDEXES = List.of(new Index("town", List.of("/town"), 1, true));
+
+    private final MemoryDisk disk = new MemoryDisk(1);
+    private final RecordingEffects out = new RecordingEffects();
+    private ClusterState cluster = FiveNodes.without();
     private final Passes passes = new Passes(
             FiveNodes.OWNERS.getFirst(),
             LoopPartitions.ALL,
@@ -63,6 +80,56 @@ class PassesTest implements IndexStore {
                 .isEqualTo(listed.getFirst().behind(listed.getFirst().from()));
     }
 
+    @Test
+    void a_page_that_is_cut_short_continues_with_the_next_value() {
+        store(Key.of("b", "1"), document("other", 1 << 20));
+        store(Key.of("b", "2"), document("town", 1));
+        Pass pass = begin(new Pass.Values(KeyRange.all("b"), INDEXES));
+        assertThat(out.written).isEmpty();
+        tick(pass);
+
+        assertThat(out.written).hasExactlyElementsOfTypes(Mutation.SetPendingUpdate.class);
+    }
+
+    @Test
+    void an_entry_whose_value_has_no_live_owner_does_not_count_as_checked() {
+        Key entry = Entries.of(Key.of("b", "k"), document("town", 1), INDEXES, 8)
+                .keySet()
+                .iterator()
+                .next();
+        store(entry, new EntryState(5, true, 0).toVersionSet());
+        cluster = cluster.withView(Views.of(cluster.view().ring(), new TreeMap<>()));
+        Pass pass = begin(new Pass.Doubts(
+                new KeyRange(entry.bucket(), Bytes.EMPTY, FullName.of(Bytes.EMPTY), null, true, false)));
+        tick(pass);
+
+        assertThat(pass.isOver()).isFalse();
+    }
+
+    private void store(Key key, VersionSet state) {
+        disk.apply(new Mutation.SetState(FiveNodes.PARTITION, key, state));
+    }
+
+    private static VersionSet document(String field, int length) {
+        Bytes json = Bytes.utf8("{\"" + field + "\":\"" + "x".repeat(length) + "\"}");
+        return Register.alone(new Version(new Dot(7, 1), 5, Content.value(json, "application/json")));
+    }
+
+    private Pass begin(Pass.Step step) {
+        Pass pass = new Pass(
+                FiveNodes.PARTITION,
+                List.of(step),
+                this,
+                new DeliveryQueue(new EmptyOutboxStore(), entry -> true),
+                new EntryRequests(new PendingRequests()));
+        tick(pass);
+        return pass;
+    }
+
+    private void tick(Pass pass) {
+        pass.tick(new TestBudget(), new EventContext(cluster, new Now(0, 1), out));
+    }
+
     private void pass(long forMillis) {
         for (long end = millis + forMillis; millis < end; millis += 100) {
             passes.tick(
@@ -80,6 +147,9 @@ class PassesTest implements IndexStore {
     @Override
     public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
         listed.add(range);
+        if (!disk.owned.isEmpty()) {
+            return disk.list(partition, range, maxKeys, false, wallMillis);
+        }
         return new KeyPage(List.of(), listed.size() == 1 ? range.from() : null);
     }
 
@@ -100,7 +170,7 @@ class PassesTest implements IndexStore {
 
     @Override
     public VersionSet read(int partition, Key key) {
-        throw new UnsupportedOperationException();
+        return disk.read(partition, key);
     }
 
     @Override

@@ -60,4 +60,21 @@ class ImportPositionTest {
     void each_objection_is_needed(String objection) {
         assertThat(LongStream.range(0, 500)).anyMatch(seed -> !staysRight(seed, objection));
     }
+
+    @Test
+    void only_the_first_export_is_full_and_all_are_of_one_table() {
+        ImportPosition.Export full = new ImportPosition.Export("full", "t", null, Instant.EPOCH, 0);
+        ImportPosition.Export foreign = new ImportPosition.Export("next", "other", Instant.EPOCH, Instant.MAX, 0);
+        ImportPosition position = new ImportPosition(full, 0);
+
+        assertThat(ImportPosition.objectionToFirst(full, true)).isEmpty();
+        assertThat(Objection.toText(ImportPosition.objectionToFirst(full, false)))
+                .contains("has items");
+        assertThat(Objection.toText(ImportPosition.objectionToFirst(foreign, true)))
+                .contains("is incremental");
+        assertThat(Objection.toText(position.objectionTo(foreign))).contains("another table");
+        assertThat(Objection.toText(
+                        position.objectionTo(new ImportPosition.Export("again", "t", null, Instant.MAX, 0))))
+                .contains("full export already");
+    }
 }

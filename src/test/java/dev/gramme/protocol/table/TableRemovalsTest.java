@@ -39,10 +39,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The evidence that the upkeep of tables needs before it deletes an item. */
 class TableRemovalsTest implements TableAgreement.Node, LocalClient {
@@ -145,6 +148,27 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
         assertThat(ended).hasSize(1);
         assertThat(nodes.held(self, ANN).values()).hasSize(1);
         assertThat(survivesScan()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_table_whose_delete_cannot_begin_or_finish_is_not_marked_as_emptied(boolean begins) {
+        FaultyClient client = new FaultyClient(this);
+        client.fails = command -> !begins || command.key().equals(ANN);
+        BackgroundDeletes deletes = new BackgroundDeletes(
+                self,
+                nodes.ring.partitions(),
+                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000),
+                client,
+                new TestBudget());
+        bucket = bucket.retired().at(2);
+        AtomicBoolean hasEnded = new AtomicBoolean();
+
+        // Marking the table would call learn, which fails the test.
+        new DeletedTables(this, nodes::view, deletes).empty(() -> hasEnded.set(true));
+        assertThat(hasEnded).isFalse();
+        timeline.runUntil(Timeline.SECOND);
+        assertThat(hasEnded).isTrue();
     }
 
     private void writeItemThatExpiresIn(int seconds) {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -18,6 +19,7 @@ import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.MetricEvent;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -181,6 +183,102 @@ class BoundedTransactionsTest {
         assertThat(nodes.unfinished()).isEmpty();
         assertThat(nodes.commands.size())
                 .isEqualTo(5 * Collections.frequency(nodes.events, MetricEvent.TRANSACTION_COMMITTED));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_transaction_beyond_the_limit_of_its_node_or_key_is_refused_at_once(boolean isOneKey) {
+        for (int i = 0; i < (isOneKey ? 768 : 1_024); i++) {
+            assertThat(nodes.run(1, transaction(5_000, puts(isOneKey ? 0 : i, 1, 1))))
+                    .isEmpty();
+        }
+
+        assertOverloaded(nodes.run(1, transaction(5_000, puts(0, 1, 1))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_transaction_without_memory_for_its_reads_fails_and_unlocks(boolean hasOlderNode) {
+        if (hasOlderNode) {
+            nodes.view = Views.of(
+                    nodes.view.topology(),
+                    nodes.view.liveness(),
+                    new TreeSet<>(),
+                    new TreeMap<>(Map.of(new NodeId("n5"), Formats.LOCKED_SIZES - 1)),
+                    new TreeMap<>());
+        }
+        List<Transaction.Outcome> answer = readWhileMemoryIsTaken(4_000);
+        nodes.pass(2_500);
+
+        assertOverloaded(answer);
+        assertThat(nodes.unfinished()).isEmpty();
+    }
+
+    @Test
+    void a_transaction_reads_its_values_once_there_is_memory() {
+        List<Transaction.Outcome> answer = readWhileMemoryIsTaken(100);
+        nodes.pass(100);
+        assertThat(answer).isEmpty();
+        nodes.pass(1_000);
+
+        assertThat(answer).matches(BoundedTransactionsTest::isCommitted);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_hold_delays_only_writes_until_it_is_lifted_or_expires(boolean isLifted) {
+        Transactions transactions = nodes.at(1);
+        transactions.hold(7, 500);
+        List<Transaction.Outcome> write = nodes.run(1, transaction(5_000, puts(0, 1, 1)));
+        List<Transaction.Outcome> read = nodes.run(1, transaction(5_000, List.of(Transaction.Operation.get(key(1)))));
+        transactions.lift(6);
+        assertThat(transactions.isWriting()).isFalse();
+        nodes.pass(400);
+        assertThat(read).matches(BoundedTransactionsTest::isCommitted);
+        assertThat(write).isEmpty();
+
+        if (isLifted) {
+            transactions.lift(7);
+        } else {
+            transactions.hold(7, 500);
+        }
+        assertThat(transactions.isWriting()).isEqualTo(isLifted);
+        nodes.pass(300);
+        assertThat(write).matches(BoundedTransactionsTest::isCommitted);
+    }
+
+    @Test
+    void no_transaction_begins_beside_a_node_that_knows_none() {
+        nodes.view = Views.of(
+                nodes.view.topology(),
+                nodes.view.liveness(),
+                new TreeSet<>(),
+                new TreeMap<>(Map.of(new NodeId("n5"), Formats.TRANSACTIONS - 1)),
+                new TreeMap<>());
+
+        assertThat(nodes.run(1, transaction(5_000, puts(0, 1, 1))))
+                .singleElement()
+                .extracting("failure", "mayHaveActed")
+                .containsExactly(Failure.UNAVAILABLE, false);
+        assertThat(nodes.commands).isEmpty();
+    }
+
+    private List<Transaction.Outcome> readWhileMemoryIsTaken(int millis) {
+        nodes.apply(puts(20, 1, 2 * LARGE).getFirst().command());
+        // The two large transactions hold their memory until they fail to open their records.
+        nodes.fails =
+                command -> List.of("t1", "t2").contains(command.key().name().text());
+        nodes.delayMillis = command -> nodes.fails.test(command) ? millis : 10;
+        nodes.run(1, transaction(millis, puts(0, 8, LARGE)));
+        nodes.run(1, transaction(millis, puts(8, 8, LARGE)));
+        return nodes.run(1, transaction(2_000, List.of(Transaction.Operation.get(key(20)))));
+    }
+
+    private static void assertOverloaded(List<Transaction.Outcome> answers) {
+        assertThat(answers)
+                .singleElement()
+                .extracting("failure", "mayHaveActed")
+                .containsExactly(Failure.OVERLOADED, false);
     }
 
     private long releasesOf(int key) {

@@ -74,8 +74,12 @@ final class TransactionNodes {
     /** Returns the list to which the answer will be added. */
     List<Transaction.Outcome> run(int node, Transaction transaction) {
         List<Transaction.Outcome> answers = new ArrayList<>();
-        members.get(new NodeId("n" + node)).transactions.run(transaction, Catalogue.EMPTY, answers::add);
+        at(node).run(transaction, Catalogue.EMPTY, answers::add);
         return answers;
+    }
+
+    Transactions at(int node) {
+        return members.get(new NodeId("n" + node)).transactions;
     }
 
     void crash(int node) {

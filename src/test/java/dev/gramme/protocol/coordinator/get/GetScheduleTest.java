@@ -57,4 +57,13 @@ class GetScheduleTest {
         assertFalse(schedule.isLate(19 * MILLI));
         assertTrue(schedule.isLate(20 * MILLI));
     }
+
+    @Test
+    void an_answer_that_is_still_arriving_postpones_further_requests() {
+        timers.armHedge(BEGIN, 3 * MILLI, false);
+        timers.postpone(BEGIN + MILLI);
+
+        assertEquals(BEGIN + (1 + TIMEOUT_MILLIS) * MILLI, timers.dueNanos());
+        assertEquals(timers.dueNanos(), timers.ownersNanos());
+    }
 }
