@@ -28,6 +28,10 @@ public final class ShortenedWindows {
     private final NodeTimes times;
     private final PurgedStates purged;
     private final Map<Name, LongSummaryStatistics> arrivals = new HashMap<>();
+
+    /** A copy at a node that is cut off stays in flight until its deadline. */
+    private final Map<Name, Long> lastDeadlines = new HashMap<>();
+
     private final Set<Name> datedTooLate = new HashSet<>();
     private RetryWindow window = RetryWindow.DEFAULT;
 
@@ -39,9 +43,9 @@ public final class ShortenedWindows {
     /** Records that a node gets a copy of a write, from a client or another node. */
     public void recordArrival(PutCommand copy, RetryWindow ofNode, long nowNanos) {
         window = ofNode;
-        arrivals.computeIfAbsent(
-                        new Name(copy.key(), copy.action().idempotencyKey()), first -> new LongSummaryStatistics())
-                .accept(nowNanos);
+        Name name = new Name(copy.key(), copy.action().idempotencyKey());
+        arrivals.computeIfAbsent(name, first -> new LongSummaryStatistics()).accept(nowNanos);
+        lastDeadlines.merge(name, nowNanos + copy.options().timeoutMillis() * Timeline.MILLI, Math::max);
     }
 
     /** Records that a copy is dated only by its arrival, because its sender or receiver is older than 0.6. */
@@ -64,7 +68,7 @@ public final class ShortenedWindows {
             return null;
         }
         long fromNanos = copies.getMin();
-        long toNanos = copies.getMax() + WAITING_NANOS;
+        long toNanos = Math.max(copies.getMax() + WAITING_NANOS, lastDeadlines.get(name));
         long spreadMillis = times.spreadMillis(fromNanos, toNanos);
         boolean forgetsByAge = spreadMillis >= RetryWindow.DAY_MILLIS
                 || (Bucket.isStrong(key) && window.strongRequests() < RetryWindow.DEFAULT.strongRequests())
