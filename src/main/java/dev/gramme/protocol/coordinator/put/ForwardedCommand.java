@@ -410,11 +410,20 @@ public final class ForwardedCommand extends Operation {
     private void timedOut(EventContext event) {
         ForwardAttempt last = candidates.silent().getLast();
         if (context.hedging().mayAskFallback(last.kind, !request.isStrong(), last.sentNanos, event.nanos())
-                || event.cluster().view().seemsCutOff()) {
+                || event.cluster().view().seemsCutOff()
+                || sufficesAlone(event)) {
             tryNext(event);
         } else {
             retryNanos = event.nanosIn(context.limits().replicaTimeoutMillis());
         }
+    }
+
+    /** Whether this node can store the put by itself. It then tries at most the other owners before it does so. */
+    private boolean sufficesAlone(EventContext event) {
+        return !request.isStrong()
+                && request.needed() == 1
+                && event.cluster().owns(context.self(), partition)
+                && candidates.mayTry(context.self(), event);
     }
 
     private void answerIndeterminate(String why, EventContext event) {

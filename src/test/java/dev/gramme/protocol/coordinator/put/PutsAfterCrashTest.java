@@ -2,12 +2,17 @@ package dev.gramme.protocol.coordinator.put;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,6 +40,26 @@ class PutsAfterCrashTest {
         cluster.silentlyDown(owners.get(2));
 
         assertThat(put(owners.getFirst())).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    @Test
+    void an_owner_that_is_cut_off_takes_any_number_of_puts_that_need_one_node() {
+        cluster.lost = flight -> true;
+        // Documents are forwarded to their first owner.
+        cluster.bucket("b", ConflictPolicy.MERGE);
+        RequestOptions alone = RequestOptions.DEFAULT.withW(1);
+        for (int i = 0; i < 100; i++) {
+            cluster.send(owners.getLast(), increment("i" + i).withOptions(alone));
+            cluster.pass(5);
+        }
+        cluster.pass(alone.timeoutMillis());
+
+        assertThat(cluster.puts.values()).hasSize(100).hasOnlyElementsOfType(PutOutcome.Written.class);
+    }
+
+    private static PutCommand increment(String idempotencyKey) {
+        Action patch = Change.patch(Bytes.utf8("{\"increment\":{\"/n\":1}}")).asPatch(Bytes.utf8(idempotencyKey));
+        return new PutCommand(KEY, CausalContext.EMPTY, 0, patch, RequestOptions.DEFAULT);
     }
 
     private void useUpHedges(NodeId node) {
