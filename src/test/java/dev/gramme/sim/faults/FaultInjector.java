@@ -228,7 +228,7 @@ public final class FaultInjector {
         long nanos = dice.between(800, 1_100) * Timeline.MILLI;
         applyFor(nanos, nodes.get(0)::pause, nodes.get(0)::resume);
         timeline.after(nanos - dice.between(0, 200) * Timeline.MILLI, () -> {
-            if (!healed) {
+            if (!healed && nodes.size() > 1) {
                 applyFor(nanos, nodes.get(1)::pause, nodes.get(1)::resume);
             }
         });
