@@ -82,7 +82,7 @@ public final class Losses {
      * @param holders selects the disks that had a copy
      */
     public @Nullable Excuse excuseForLosing(Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos) {
-        int lostDisks = lostDisks(holders, invokedNanos, Long.MAX_VALUE);
+        int lostDisks = lostCopies(holders, invokedNanos, Long.MAX_VALUE);
         if (lostDisks >= w) {
             return Excuse.COPIES_LOST;
         }
@@ -119,11 +119,20 @@ public final class Losses {
     /** The same for a write whose {@code holders} are known. */
     public @Nullable Excuse excuseForMissing(
             Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos, long readNanos) {
-        int lostDisks = lostDisks(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
+        int lostDisks = lostCopies(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
         if (lostDisks >= w || nodesWith(Kind.UNWITNESSED_ROLLBACK, invokedNanos, readNanos) > 0) {
             return Excuse.COPIES_LOST;
         }
         return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;
+    }
+
+    /**
+     * An expired hint is passed on to the other owners, which may leave only N - 1 copies. If that many are lost, the
+     * disk of the fallback that once had the last one counts too.
+     */
+    private int lostCopies(Predicate<Holdings> holders, long fromNanos, long toNanos) {
+        int held = lostDisks(holders, fromNanos, toNanos);
+        return held >= Math.max(2, replicas - 1) ? lostDisks(any -> true, fromNanos, toNanos) : held;
     }
 
     /** Wiped disks count as one, because each is rebuilt before the next is wiped. */
