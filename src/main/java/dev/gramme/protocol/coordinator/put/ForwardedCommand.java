@@ -423,6 +423,7 @@ public final class ForwardedCommand extends Operation {
         return !request.isStrong()
                 && request.needed() == 1
                 && event.cluster().owns(context.self(), partition)
+                && !context.ownDisk().isStalled(request.key(), event.cluster())
                 && candidates.mayTry(context.self(), event);
     }
 
