@@ -13,6 +13,7 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.SimStore;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.RingChangeInjector;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,9 @@ public final class ClusterConverges {
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
             remaining = check.get();
         }
-        cluster.history().tally().judged(getClass(), cluster.partitions());
+        for (int partition = 0; partition < cluster.partitions(); partition++) {
+            cluster.history().tally().judges(getClass(), isMoving(partition) ? Excuse.NODE_DOWN : null);
+        }
         String limit = History.seconds(limitNanos) + " after the last fault ";
         return remaining.stream().map(limit::concat).toList();
     }

@@ -50,6 +50,7 @@ public final class Losses {
     private final List<LostVotes> lostVotes = new ArrayList<>();
     private final List<MissedPurge> missedPurges = new ArrayList<>();
     private Function<NodeId, Holdings> disks = node -> Holdings.UNKNOWN;
+    private boolean hasHintExpired;
 
     Losses(int replicas, long maxUnsyncedNanos) {
         this.replicas = replicas;
@@ -132,7 +133,7 @@ public final class Losses {
      */
     private int lostCopies(Predicate<Holdings> holders, long fromNanos, long toNanos) {
         int held = lostDisks(holders, fromNanos, toNanos);
-        return held >= Math.max(2, replicas - 1) ? lostDisks(any -> true, fromNanos, toNanos) : held;
+        return hasHintExpired && held >= Math.max(2, replicas - 1) ? lostDisks(any -> true, fromNanos, toNanos) : held;
     }
 
     /** Wiped disks count as one, because each is rebuilt before the next is wiped. */
@@ -165,6 +166,10 @@ public final class Losses {
     private int crashesBeforeSync(long invokedNanos, long answeredNanos) {
         long syncedNanos = Math.min(answeredNanos, Long.MAX_VALUE - maxUnsyncedNanos) + maxUnsyncedNanos;
         return maxUnsyncedNanos == 0 ? 0 : nodesWith(Kind.UNSYNCED_WRITES, invokedNanos, syncedNanos);
+    }
+
+    public void recordExpiredHint() {
+        hasHintExpired = true;
     }
 
     public void recordReadErrors(long fromNanos, long toNanos) {
