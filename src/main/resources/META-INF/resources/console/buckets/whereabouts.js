@@ -84,7 +84,7 @@ function summary(hasVersions, isAnyBehind, hasOnlyRecords) {
   if (hasVersions) return 'All replicas are in sync.';
   return hasOnlyRecords
     ? "These nodes store the key's records. Open a record to compare its replicas."
-    : 'No replica has a value.';
+    : 'No replica that answered has a value.';
 }
 
 const heading = (version) =>
