@@ -1,0 +1,176 @@
+package dev.gramme.testing.network;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.gramme.tls.CertificateAuthority;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.PemKeyCertOptions;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.DynamicTest;
+
+/**
+ * Runs the part {@code network} of clients/cases.json. Each case has its own client and {@link FaultyProxy}, and all
+ * run at once, because they mostly wait.
+ */
+public final class NetworkCases {
+    /** The host of the cases about DNS. The client's test program resolves it, and never asks a name server. */
+    public static final String NAME = "store.test";
+
+    private static final String FIRST = "127.0.0.1";
+    private static final String SECOND = "127.0.0.2";
+    private static final Duration LIFE = Duration.ofDays(1);
+    private static final int TIMEOUT_MILLIS = 8_000;
+
+    /** A client without discovery, whose only URL is the proxy. */
+    public interface Client extends AutoCloseable {
+        /**
+         * Runs a command. A call that fails gives {@code unknown}, {@code transient} or {@code failed}.
+         *
+         * <ul>
+         *   <li>{@code get N} reads N keys as text, concurrently and in a request each, and gives the distinct results,
+         *       separated by spaces.
+         *   <li>{@code put} writes a key, and gives {@code ok}.
+         *   <li>{@code resolve ADDRESS...} sets the addresses of {@link #NAME}, and gives {@code ok}.
+         * </ul>
+         */
+        String ask(String command) throws Exception;
+
+        @Override
+        void close();
+    }
+
+    public interface Language {
+        Client connect(String url, int timeoutMillis, @Nullable Path ca) throws Exception;
+    }
+
+    private final Language language;
+    private final Path directory;
+    private final SSLContext tls = SSLContext.getInstance("TLS");
+
+    private NetworkCases(Language language, Path directory) throws Exception {
+        this.language = language;
+        this.directory = directory;
+        authority("another");
+        CertificateAuthority.Issued issued = authority("own").issue("own", List.of(FIRST, NAME), LIFE);
+        PemKeyCertOptions keys = new PemKeyCertOptions()
+                .setCertValue(Buffer.buffer(issued.certificate()))
+                .setKeyValue(Buffer.buffer(issued.key()));
+        tls.init(keys.getKeyManagerFactory(null).getKeyManagers(), null, null);
+    }
+
+    /** Starts all cases, and returns a test for the result of each. The directory is for certificates. */
+    public static List<DynamicTest> run(Language language, Path directory) throws Exception {
+        NetworkCases cases = new NetworkCases(language, directory);
+        List<DynamicTest> tests = new ArrayList<>();
+        JsonNode file =
+                new ObjectMapper().readTree(Path.of("clients/cases.json").toFile());
+        file.required("network").forEachEntry((name, script) -> {
+            FutureTask<String> result = new FutureTask<>(() -> {
+                cases.play(name, script);
+                return name;
+            });
+            Thread.ofPlatform().daemon().start(result);
+            tests.add(DynamicTest.dynamicTest(name, () -> {
+                try {
+                    result.get(2, TimeUnit.MINUTES);
+                } catch (ExecutionException e) {
+                    throw e.getCause();
+                }
+            }));
+        });
+        return tests;
+    }
+
+    /** Adapts a program that takes {@code URL TIMEOUT_MILLIS [CA_FILE]}, and prints a line for each line of input. */
+    public static Language program(Supplier<ProcessBuilder> program) {
+        return (url, timeoutMillis, ca) -> {
+            ProcessBuilder builder = program.get().redirectError(ProcessBuilder.Redirect.INHERIT);
+            builder.command().addAll(List.of(url, String.valueOf(timeoutMillis)));
+            if (ca != null) {
+                builder.command().add(ca.toString());
+            }
+            return new ClientProcess(builder.start());
+        };
+    }
+
+    private record ClientProcess(Process process) implements Client {
+        @Override
+        public String ask(String command) throws IOException {
+            process.outputWriter(UTF_8).append(command).append('\n').flush();
+            return String.valueOf(process.inputReader(UTF_8).readLine());
+        }
+
+        @Override
+        public void close() {
+            process.destroyForcibly();
+        }
+    }
+
+    private CertificateAuthority authority(String name) throws IOException {
+        CertificateAuthority authority = CertificateAuthority.create(name, LIFE);
+        Files.writeString(directory.resolve(name + ".crt"), authority.text().certificate());
+        return authority;
+    }
+
+    @SuppressWarnings("try") // The second proxy only has to be there.
+    private void play(String name, JsonNode script) throws Exception {
+        Path ca = script.has("ca") ? directory.resolve(script.get("ca").asText() + ".crt") : null;
+        boolean usesName = script.path("dns").asBoolean();
+        String origin = (ca == null ? "http://" : "https://") + (usesName ? NAME : FIRST);
+        try (FaultyProxy proxy = new FaultyProxy(FIRST, 0, ca == null ? null : tls);
+                FaultyProxy second = usesName ? secondProxy(proxy.port()) : null;
+                Client client = language.connect(origin + ":" + proxy.port(), TIMEOUT_MILLIS, ca)) {
+            for (JsonNode step : script.required("steps")) {
+                take(step, proxy, client, name + ": " + step);
+            }
+        }
+    }
+
+    private static FaultyProxy secondProxy(int port) throws IOException {
+        try {
+            return new FaultyProxy(SECOND, port, null);
+        } catch (BindException e) {
+            return abort("needs the loopback address " + SECOND + ": " + e);
+        }
+    }
+
+    private static void take(JsonNode step, FaultyProxy proxy, Client client, String description) throws Exception {
+        if (step.has("fault")) {
+            proxy.inject(
+                    step.get("fault").asText(), (int) (step.path("ofTimeout").asDouble() * TIMEOUT_MILLIS));
+        } else if (step.has("open")) {
+            proxy.gather(step.get("open").asInt());
+            assertThat(client.ask("get " + step.get("open"))).as(description).isEqualTo(FIRST);
+        } else if (step.has("mostConnections")) {
+            assertThat(proxy.acceptedConnections())
+                    .as(description)
+                    .isLessThanOrEqualTo(step.get("mostConnections").asInt());
+        } else {
+            String command = step.required("ask").asText();
+            String expected = step.required("gives").asText();
+            long end = System.nanoTime() + (step.has("eventually") ? TimeUnit.SECONDS.toNanos(75) : 0);
+            String result = client.ask(command);
+            while (!result.equals(expected) && System.nanoTime() < end) {
+                Thread.sleep(100);
+                result = client.ask(command);
+            }
+            assertThat(result).as(description).isEqualTo(expected);
+        }
+    }
+}
