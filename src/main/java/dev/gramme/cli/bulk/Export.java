@@ -4,12 +4,13 @@ import dev.gramme.api.KeyList;
 import dev.gramme.tools.Workers;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.rest.Retries;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleConsumer;
@@ -25,9 +26,7 @@ final class Export {
     private static final int PARTS = 64;
 
     /** How long to retry a page that can't be read. */
-    private static final long GIVE_UP_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-    private static final long RETRY_MILLIS = 500;
+    private static final Duration GIVE_UP = Duration.ofMinutes(1);
 
     private final String bucket;
     private final String query;
@@ -68,9 +67,6 @@ final class Export {
                 }
                 partsDone.incrementAndGet();
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            failure.compareAndSet(null, "interrupted");
         } catch (IOException | RuntimeException | Error e) {
             // Without this, an export that has run out of memory would look complete.
             failure.compareAndSet(null, e instanceof RestClient.RequestFailedException ? e.getMessage() : e.toString());
@@ -81,17 +77,7 @@ final class Export {
      * Fetches a page, with retries. These do no harm, because any node can serve any page, and a page is written only
      * when all of it has arrived.
      */
-    private KeyList page(String path) throws InterruptedException {
-        long begun = System.nanoTime();
-        while (true) {
-            try {
-                return restClient.get(path, KeyList.class);
-            } catch (RestClient.RequestFailedException e) {
-                if (failure.get() != null || System.nanoTime() - begun > GIVE_UP_NANOS) {
-                    throw e;
-                }
-                TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            }
-        }
+    private KeyList page(String path) {
+        return Retries.within(GIVE_UP).run(() -> restClient.get(path, KeyList.class));
     }
 }

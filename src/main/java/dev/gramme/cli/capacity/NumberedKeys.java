@@ -3,6 +3,7 @@ package dev.gramme.cli.capacity;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestClient.RequestFailedException;
+import dev.gramme.tools.rest.Retries;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
@@ -30,8 +30,6 @@ final class NumberedKeys {
     static final String BUCKET = "capacity";
     private static final int OPERATIONS = 500;
     private static final int CONNECTIONS = 4;
-    private static final int ATTEMPTS = 20;
-    private static final int RETRY_MILLIS = 500;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     /** In each answer to an operation that succeeded. */
@@ -103,17 +101,16 @@ final class NumberedKeys {
         }
     }
 
-    private void send(List<String> operations) throws InterruptedException {
+    private void send(List<String> operations) {
         byte[] bytes = ("[" + String.join(",", operations) + "]").getBytes(StandardCharsets.UTF_8);
-        HttpResponse<byte[]> response = post(bytes);
-        for (int attempt = 1; successes(response) < operations.size(); attempt++) {
-            if (attempt == ATTEMPTS) {
+        Retries.within(PATIENCE).run(() -> {
+            HttpResponse<byte[]> response = post(bytes);
+            if (successes(response) < operations.size()) {
                 throw new RequestFailedException(
                         "the node keeps refusing writes: " + ProblemText.describe(response), false);
             }
-            TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
-            response = post(bytes);
-        }
+            return response;
+        });
     }
 
     private HttpResponse<byte[]> post(byte[] body) {

@@ -9,7 +9,6 @@ import dev.gramme.model.text.Units;
 import dev.gramme.tools.rest.RestClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Implements {@code --watch} for {@code commit} and {@code status}: polls the cluster's status, and shows the progress
@@ -17,7 +16,6 @@ import java.util.concurrent.TimeUnit;
  * {@link ChangeLog} chooses a few.
  */
 final class ChangeWatch {
-    private static final int POLL_MILLIS = 500;
     /**
      * The number of answers without the change that show its withdrawal. Behind a load balancer, one such answer may
      * come from a node that has not heard of the change yet.
@@ -44,8 +42,8 @@ final class ChangeWatch {
     /** Watches until the change is complete or withdrawn, and returns the exit status. */
     int untilDone() throws InterruptedException {
         int without = 0;
+        ClusterStatus status = restClient.get(StatusCommand.PATH, ClusterStatus.class);
         while (true) {
-            ClusterStatus status = restClient.get(StatusCommand.PATH, ClusterStatus.class);
             RingChange change = status.change();
             if (change != null && terminal) {
                 draw(lines(change, status.waitingFor()));
@@ -61,7 +59,7 @@ final class ChangeWatch {
                 output.print(status, "the change was withdrawn: " + StatusText.ring(status) + "\n");
                 return ExitStatus.NOT_COMPLETED;
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+            status = restClient.poll(StatusCommand.PATH, ClusterStatus.class);
         }
     }
 

@@ -6,7 +6,6 @@ import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -29,7 +28,6 @@ import picocli.CommandLine.Option;
         })
 public final class ScrubCommand extends ClientCommand {
     private static final String PATH = "/v1/cluster/scrub";
-    private static final int POLL_MILLIS = 500;
     private static final int BAR_WIDTH = 24;
 
     @Option(names = "--now", description = "Check everything now.")
@@ -78,8 +76,7 @@ public final class ScrubCommand extends ClientCommand {
             double share = 1 - (double) scrub.left() / Math.max(1, scrub.of());
             line.show(Units.bar(share, BAR_WIDTH) + " " + scrub.left() + " of " + scrub.of() + " parts left, "
                     + read(scrub));
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
-            scrub = restClient.get(PATH, Scrub.class);
+            scrub = restClient.poll(PATH, Scrub.class);
         }
         line.end(
                 endedEarly(begun, scrub)

@@ -3,7 +3,7 @@ package dev.gramme.cli.cluster;
 import dev.gramme.api.cluster.Top;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.Retries;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,21 +27,19 @@ public final class TopCommand extends ClientCommand {
 
     @Override
     public Integer call() throws InterruptedException {
-        show();
+        show(fetch());
         while (watches && !System.out.checkError()) {
             Thread.sleep(REFRESH);
-            try {
-                show();
-            } catch (RestClient.RequestFailedException e) {
-                // During an incident, the node may well be back for the next refresh.
-                System.err.println("gramme: " + e.getMessage());
-            }
+            show(Retries.within(Retries.FOREVER).withWarning().run(this::fetch));
         }
         return ExitStatus.OK;
     }
 
-    private void show() {
-        Top top = restClient.get("/v1/cluster/top", Top.class);
+    private Top fetch() {
+        return restClient.get("/v1/cluster/top", Top.class);
+    }
+
+    private void show(Top top) {
         String text = new TopText(top, showsAll).toString();
         boolean isTerminal = System.console() != null && !"dumb".equals(System.getenv("TERM"));
         output.print(top, watches ? (isTerminal ? CLEAR_SCREEN : "\n") + text : text);

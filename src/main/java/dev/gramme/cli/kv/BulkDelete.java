@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.StringJoiner;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * started earlier. The operations return the command's exit status.
  */
 final class BulkDelete {
-    private static final int POLL_MILLIS = 500;
     private static final int BAR_WIDTH = 30;
 
     private final RestClient restClient;
@@ -132,9 +130,8 @@ final class BulkDelete {
             line.show(Units.bar(status.progress(), BAR_WIDTH)
                     + String.format(Locale.ROOT, " %3.0f%%  %,d deleted", 100 * status.progress(), status.deleted())
                     + waiting);
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             try {
-                status = restClient.get(first.link(), DeleteStatus.class);
+                status = restClient.poll(first.link(), DeleteStatus.class);
             } catch (RestClient.RequestFailedException e) {
                 // The delete goes on. The shutdown hook says how to follow it.
                 System.err.println("gramme: " + e.getMessage());

@@ -25,6 +25,7 @@ import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.rest.Retries;
 import dev.gramme.tools.rest.RingMembers;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -41,7 +42,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +55,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestoreTarget implements RestorePlan.Target {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final long FIRST_PAUSE_MILLIS = 100;
-    private static final long MAX_PAUSE_MILLIS = 2_000;
     private static final long POLL_MILLIS = 200;
     private static final long UNKNOWN = -1;
 
@@ -75,9 +73,6 @@ public final class RestoreTarget implements RestorePlan.Target {
     private final BackupOverview overview;
     /** A separate client for each of these members, for questions that all of them must answer. */
     private final List<RestClient> eachNode = new ArrayList<>();
-
-    /** Counts the requests, so that each begins with the next member in turn. */
-    private final AtomicLong turn = new AtomicLong();
 
     /** The buckets with properties of their own, as they were at the start. {@link #set} does not update this. */
     private final SortedMap<String, BucketProperties> buckets;
@@ -325,34 +320,20 @@ public final class RestoreTarget implements RestorePlan.Target {
     /** Repeats a request while it fails for a reason that may pass. */
     private Answer sendWithRetries(RestClient to, String method, String path, String type, byte[] body, Duration giveUp)
             throws InterruptedException {
-        long endNanos = System.nanoTime() + giveUp.toNanos();
-        long pause = FIRST_PAUSE_MILLIS;
-        while (true) {
-            String error;
-            try {
-                HttpResponse<byte[]> answer = to.send(
-                                path,
-                                turn.getAndIncrement(),
-                                TIMEOUT,
-                                r -> r.header("Content-Type", type)
-                                        .method(method, HttpRequest.BodyPublishers.ofByteArray(body)))
-                        .response();
-                if (answer.statusCode() == 200) {
-                    return new Answer(Bytes.of(answer.body()), "");
-                }
-                error = ProblemText.describe(answer);
-                // A slow connection, or the limit of an access key, is no reason to stop.
-                if (answer.statusCode() < 500 && answer.statusCode() != 408 && answer.statusCode() != 429) {
-                    return new Answer(Bytes.EMPTY, error);
-                }
-            } catch (RestClient.RequestFailedException e) {
-                error = String.valueOf(e.getMessage());
+        try {
+            HttpResponse<byte[]> answer = to.sendIdempotent(
+                    path,
+                    TIMEOUT,
+                    Retries.within(giveUp),
+                    r -> r.header("Content-Type", type).method(method, HttpRequest.BodyPublishers.ofByteArray(body)));
+            return answer.statusCode() == 200
+                    ? new Answer(Bytes.of(answer.body()), "")
+                    : new Answer(Bytes.EMPTY, ProblemText.describe(answer));
+        } catch (RestClient.RequestFailedException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
             }
-            if (System.nanoTime() - endNanos > 0) {
-                return new Answer(Bytes.EMPTY, error);
-            }
-            Thread.sleep(pause);
-            pause = Math.min(MAX_PAUSE_MILLIS, 2 * pause);
+            return new Answer(Bytes.EMPTY, String.valueOf(e.getMessage()));
         }
     }
 

@@ -2,11 +2,15 @@ package dev.gramme.tools.rest;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.client.Attempts;
+import dev.gramme.client.Nodes;
 import dev.gramme.model.text.Printable;
+import dev.gramme.tls.ClientTls;
+import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Set;
+import javax.net.ssl.SSLException;
 
 /** Turns a server's {@code application/problem+json} (RFC 9457) into text for the terminal. */
 public final class ProblemText {
@@ -16,6 +20,9 @@ public final class ProblemText {
     private static final int UNAUTHORIZED = 401;
     private static final String NAME_KEY = "Pass the file with your access key's secret as --key FILE, or set the"
             + " variable GRAMME_KEY. An operator can create a key with: gramme key add";
+
+    /** Java's message when a node ends a connection without an answer, as it does if it expects TLS. */
+    private static final String NO_HTTP = "header parser received no bytes";
 
     private ProblemText() {}
 
@@ -38,6 +45,20 @@ public final class ProblemText {
         String detail = Printable.of(problem.path("detail").asText(""));
         String hint = status == UNAUTHORIZED ? NAME_KEY : problem.path("hint").asText("");
         return title + (detail.isEmpty() ? "" : ": " + detail) + (hint.isEmpty() ? "" : "\n" + hint);
+    }
+
+    /** Says why a node has not answered. */
+    static String describe(String url, IOException e) {
+        if (e instanceof SSLException) {
+            return ClientTls.describe(e);
+        }
+        if (!Nodes.mayHaveArrived(e)) {
+            return Nodes.describe(url, e);
+        }
+        String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
+        return url.startsWith("http:") && message.contains(NO_HTTP)
+                ? "no HTTP answer. If the node uses TLS, write https:// in --url"
+                : message;
     }
 
     /** Whether a write may have taken effect although the response is an error. */

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Any node can serve any request. If one can't be reached, does not answer in time, or reports that it can't take
  * requests now, the next one is asked. Unlike the Java client, a command asks each of its {@link Nodes} only once,
- * because not all of its requests are idempotent. Thread-safe.
+ * unless it knows that the request is idempotent ({@link #sendIdempotent}, {@link #poll}). Thread-safe.
  */
 public final class RestClient {
     /** The time for an answer to arrive after the deadline of its request. */
@@ -41,12 +41,14 @@ public final class RestClient {
     /** How long to wait for a response. A healthy node answers within its own, shorter deadline. */
     public static final Duration DEFAULT_PATIENCE = Duration.ofMillis(SERVER_TIMEOUT_MILLIS + SLACK_MILLIS);
 
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    /** Long enough for a node to restart. */
+    private static final Duration POLL_GIVE_UP = Duration.ofSeconds(30);
+
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
     /** Longer, because the first TLS handshake of a program takes seconds on a busy machine. */
     private static final Duration TLS_CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Java's message when a node ends a connection without an answer, as it does if it expects TLS. */
-    private static final String NO_HTTP = "header parser received no bytes";
     /** The clients to close in {@link #endAll}. */
     private static final Queue<WeakReference<HttpClient>> CLIENTS = new ConcurrentLinkedQueue<>();
 
@@ -72,6 +74,8 @@ public final class RestClient {
     private final Authentication authentication;
     /** Shared with the clients that {@link #to} returns. */
     private final IdentifiedUrls identifiedUrls;
+
+    private final AtomicLong turn = new AtomicLong();
 
     /** Whether a background thread has been started to initialize Jackson. */
     private volatile boolean isJsonWarmedUp;
@@ -205,7 +209,7 @@ public final class RestClient {
                 identifiedUrls.failed(url);
                 untrusted += ClientTls.isUntrusted(e) ? 1 : 0;
                 maybeDone |= Nodes.mayHaveArrived(e);
-                tried.append("\n  ").append(url).append(": ").append(describe(url, e));
+                tried.append("\n  ").append(url).append(": ").append(ProblemText.describe(url, e));
             } catch (IllegalArgumentException e) {
                 throw new RequestFailedException("can't send the request: " + e.getMessage(), maybeDone);
             } catch (InterruptedException e) {
@@ -220,6 +224,29 @@ public final class RestClient {
                 "no node answered:" + tried
                         + "\nCheck that a node is running there, or name another one with --url http://HOST:PORT",
                 maybeDone);
+    }
+
+    /**
+     * Repeats a request until it succeeds or is refused permanently. The nodes take turns.
+     *
+     * @throws RequestFailedException if {@code retries} gives up
+     */
+    public HttpResponse<byte[]> sendIdempotent(
+            String path, Duration timeoutPerNode, Retries retries, UnaryOperator<HttpRequest.Builder> request) {
+        return retries.run(() -> {
+            HttpResponse<byte[]> response =
+                    send(path, turn.getAndIncrement(), timeoutPerNode, request).response();
+            if (ErrorStatusException.mayPass(response.statusCode())) {
+                throw new ErrorStatusException(response);
+            }
+            return response;
+        });
+    }
+
+    /** Waits a moment, and then gets the progress of some work. A short outage causes only a warning. */
+    public <T> T poll(String path, Class<T> type) throws InterruptedException {
+        Thread.sleep(POLL_INTERVAL);
+        return Retries.within(POLL_GIVE_UP).withWarning().run(() -> get(path, type));
     }
 
     /**
@@ -278,7 +305,7 @@ public final class RestClient {
         }
         HttpResponse<byte[]> response = send(path, DEFAULT_PATIENCE, request);
         if (response.statusCode() / 100 != 2) {
-            throw new RequestFailedException(ProblemText.describe(response), false);
+            throw new ErrorStatusException(response);
         }
         return read(response.body(), type);
     }
@@ -346,21 +373,8 @@ public final class RestClient {
         }
     }
 
-    private static String describe(String url, IOException e) {
-        if (e instanceof SSLException) {
-            return ClientTls.describe(e);
-        }
-        if (!Nodes.mayHaveArrived(e)) {
-            return Nodes.describe(url, e);
-        }
-        String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-        return url.startsWith("http:") && message.contains(NO_HTTP)
-                ? "no HTTP answer. If the node uses TLS, write https:// in --url"
-                : message;
-    }
-
     /** No node gave a usable response. The message is shown to the user. */
-    public static final class RequestFailedException extends RuntimeException {
+    public static class RequestFailedException extends RuntimeException {
         private final boolean maybeDone;
 
         public RequestFailedException(String message, boolean maybeDone) {

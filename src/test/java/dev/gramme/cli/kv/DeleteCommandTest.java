@@ -11,6 +11,8 @@ import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -129,9 +131,22 @@ class DeleteCommandTest {
     }
 
     @Test
+    void a_poll_that_fails_is_repeated() {
+        Iterator<Reply> replies = List.of(
+                        status("running"), Reply.problem(503, "unavailable", "failed"), status("done"))
+                .iterator();
+        node.answering(asked -> replies.next());
+
+        Run run = Terminal.run("delete", "carts", "--all", "-y", "-u", node.url());
+
+        assertThat(run.status()).isEqualTo(ExitStatus.OK);
+        assertThat(run.err()).contains("trying again", "done: 1,234 keys");
+    }
+
+    @Test
     void a_delete_whose_progress_is_unknown_is_indeterminate() {
         node.answering(asked ->
-                asked.method().equals("GET") ? Reply.problem(503, "unavailable", "failed") : status("running"));
+                asked.method().equals("GET") ? Reply.problem(403, "right-missing", "failed") : status("running"));
 
         Run run = Terminal.run("delete", "carts", "--all", "-y", "-u", node.url());
 

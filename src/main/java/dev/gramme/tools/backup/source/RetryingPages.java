@@ -1,8 +1,10 @@
 package dev.gramme.tools.backup.source;
 
-import dev.gramme.tools.rest.ProblemText;
+import dev.gramme.tools.rest.ErrorStatusException;
 import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.Retries;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 public final class RetryingPages {
     private static final int TRIES = 3;
     private static final long PAUSE_MILLIS = 500;
-    private static final int TOO_MANY_REQUESTS = 429;
     /** How many times a request waits for the access key's rate limit. */
     private static final int MAX_WAITS = 100;
 
@@ -36,7 +37,7 @@ public final class RetryingPages {
     }
 
     /**
-     * Returns the node's answer, which has the status 200. A 5xx status or a missing answer is retried, up to
+     * Returns the node's answer, which has the status 200. A 408, a 5xx or a missing answer is retried, up to
      * {@link #TRIES} in all. A 429 is waited out without using up a try, and any other status fails at once. If the
      * last try gets no answer, all requests fail without being sent for the next {@link #SILENCE_NANOS}.
      */
@@ -45,49 +46,32 @@ public final class RetryingPages {
         if (before != null && nanoClock.getAsLong() - before.sinceNanos() < SILENCE_NANOS) {
             throw new UnavailableException(before.error());
         }
-        String error = "";
-        boolean isSilent = false;
-        int waits = 0;
-        for (int tries = 1; tries <= TRIES; tries++) {
-            try {
-                PageClient.Answer answer = pages.ask(request);
-                isSilent = false;
-                silence = null;
-                if (answer.status() == 200) {
-                    fetchedBytes.add(answer.body().length);
-                    return answer;
-                }
-                error = ProblemText.describe(answer.status(), answer.headers(), answer.body());
-                if (answer.status() == TOO_MANY_REQUESTS && waits++ < MAX_WAITS) {
-                    tries--;
-                    sleep(1_000
-                            * answer.headers().firstValueAsLong("Retry-After").orElse(1));
-                    continue;
-                }
-                if (answer.status() < 500) {
-                    break;
-                }
-            } catch (RestClient.RequestFailedException e) {
-                error = String.valueOf(e.getMessage());
-                isSilent = true;
+        AtomicInteger tries = new AtomicInteger();
+        AtomicInteger waits = new AtomicInteger();
+        Retries retries = new Retries(
+                PAUSE_MILLIS,
+                failure -> failure instanceof ErrorStatusException error && error.isRateLimit()
+                        ? waits.incrementAndGet() <= MAX_WAITS
+                        : tries.incrementAndGet() < TRIES);
+        try {
+            return retries.run(() -> ask(request));
+        } catch (RestClient.RequestFailedException e) {
+            String message = node + ": "
+                    + String.valueOf(e.getMessage()).lines().limit(2).reduce("", (a, b) -> a + " " + b.strip());
+            if (tries.get() == TRIES && !(e instanceof ErrorStatusException)) {
+                silence = new Silence(nanoClock.getAsLong(), message);
             }
-            if (tries < TRIES) {
-                sleep(PAUSE_MILLIS * tries);
-            }
+            throw new UnavailableException(message);
         }
-        String message = node + ": " + error.lines().limit(2).reduce("", (a, b) -> a + " " + b.strip());
-        if (isSilent) {
-            silence = new Silence(nanoClock.getAsLong(), message);
-        }
-        throw new UnavailableException(message);
     }
 
-    private static void sleep(long millis) throws UnavailableException {
-        try {
-            Thread.sleep(millis);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UnavailableException("interrupted");
+    private PageClient.Answer ask(PageRequest request) {
+        PageClient.Answer answer = pages.ask(request);
+        silence = null;
+        if (answer.status() != 200) {
+            throw new ErrorStatusException(answer.status(), answer.headers(), answer.body());
         }
+        fetchedBytes.add(answer.body().length);
+        return answer;
     }
 }
