@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.replica.DiskReserve;
 import java.nio.file.Path;
 
 /**
@@ -64,7 +65,7 @@ public record StorageSettings(
                 StorageMemory.ofHeap(heapBytes),
                 StorageMemory.segmentBytes(heapBytes),
                 /* maxQueuedMutations= */ 32_768,
-                /* minFreeBytes= */ 64L << 20);
+                /* minFreeBytes= */ DiskReserve.BASE_BYTES);
     }
 
     public StorageSettings withDurability(Durability durability, int intervalMillis) {

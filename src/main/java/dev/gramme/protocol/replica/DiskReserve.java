@@ -12,6 +12,9 @@ import java.util.List;
  * because deletes are how a full node shrinks. Refusing a write is always safe, as if the node were down.
  */
 public final class DiskReserve {
+    /** The reserve of an empty node. */
+    public static final long BASE_BYTES = 64L << 20;
+
     private DiskReserve() {}
 
     /**

@@ -77,8 +77,8 @@ public class ClusterResource {
                 MeasuredOperation.CLUSTER,
                 http,
                 () -> ring.administer(new ClusterCommand.Plan())
-                        .map(outcome -> RingJson.reply(
-                                outcome, "owners=true".equals(http.request().query()))));
+                        .chain(outcome -> new PlanReplies(ring, load)
+                                .of(outcome, "owners=true".equals(http.request().query()))));
     }
 
     /** Asks every member for its load: request latencies, hints, pending repairs and disk space. */

@@ -19,6 +19,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.settings.MemberSyntax;
@@ -52,14 +53,21 @@ public class RingChangeResource {
     private final LocalNode node;
     private final RingAdmin ring;
     private final AntiEntropy antiEntropy;
+    private final PlanReplies plans;
     private final RequestRunner requestRunner;
     private final RestLimits limits;
 
     public RingChangeResource(
-            LocalNode node, RingAdmin ring, AntiEntropy antiEntropy, RequestRunner requestRunner, RestLimits limits) {
+            LocalNode node,
+            RingAdmin ring,
+            AntiEntropy antiEntropy,
+            ClusterLoad load,
+            RequestRunner requestRunner,
+            RestLimits limits) {
         this.node = node;
         this.ring = ring;
         this.antiEntropy = antiEntropy;
+        this.plans = new PlanReplies(ring, load);
         this.requestRunner = requestRunner;
         this.limits = limits;
     }
@@ -197,7 +205,7 @@ public class RingChangeResource {
 
     private Uni<Reply> answerOrWithdraw(ClusterCommand.Stage change, ClusterCommandOutcome plan) {
         if (plan.refusal().isEmpty()) {
-            return Uni.createFrom().item(RingJson.reply(plan));
+            return plans.of(plan, /* hasOwners= */ false);
         }
         // Staging NONE withdraws the change. The client gets the plan's refusal.
         return ring.administer(new ClusterCommand.Stage(StagedChange.Kind.NONE, change.node(), 0, null))

@@ -18,6 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts rings, staged changes and plans to the JSON of {@code /v1/cluster}. */
@@ -71,13 +72,13 @@ final class RingJson {
 
     /** Answers with the plan, or with the reason why there is none. */
     static Reply reply(ClusterCommandOutcome outcome) {
-        return reply(outcome, false);
+        return reply(outcome, false, List.of());
     }
 
     /** @param hasOwners whether to name the owners of each partition after the change */
-    static Reply reply(ClusterCommandOutcome outcome, boolean hasOwners) {
+    static Reply reply(ClusterCommandOutcome outcome, boolean hasOwners, List<String> moreWarnings) {
         refuse(outcome);
-        return Reply.json(200, of(Objects.requireNonNull(outcome.plan()), hasOwners));
+        return Reply.json(200, of(Objects.requireNonNull(outcome.plan()), hasOwners, moreWarnings));
     }
 
     /** @throws dev.gramme.http.ProblemException with the reason, if the command was refused */
@@ -87,7 +88,7 @@ final class RingJson {
         }
     }
 
-    private static Plan of(RingPlan plan, boolean hasOwners) {
+    private static Plan of(RingPlan plan, boolean hasOwners, List<String> moreWarnings) {
         return new Plan(
                 plan.id(),
                 head(plan.before()),
@@ -98,7 +99,7 @@ final class RingJson {
                 plan.moves(),
                 plan.leastMoves(),
                 plan.bytesToMove(),
-                plan.warnings(),
+                Stream.concat(plan.warnings().stream(), moreWarnings.stream()).toList(),
                 hasOwners ? plan.after().owners().stream().map(RingJson::names).toList() : null);
     }
 

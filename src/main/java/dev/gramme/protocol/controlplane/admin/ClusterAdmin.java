@@ -7,7 +7,6 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Objection;
-import dev.gramme.model.text.Units;
 import dev.gramme.protocol.controlplane.transition.RingTransition;
 import dev.gramme.protocol.controlplane.transition.StagedChanges;
 import dev.gramme.protocol.message.MemberDescriptor;
@@ -34,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * for the dead ones that an operator has <em>excluded</em>.
  */
 public final class ClusterAdmin {
-    /** The share of a disk's free space that a plan may fill if no operator has reviewed it. Merges need the rest. */
-    private static final double MAX_SHARE_OF_FREE_SPACE = 0.8;
-
     private final NodeId self;
     private final RingTransition transition;
     private final StagedChanges staged;
@@ -232,13 +228,11 @@ public final class ClusterAdmin {
         if (plan == null) {
             return answer;
         }
-        for (RingPlan.Share share : plan.shares()) {
-            long freeBytes = follow.freeBytes().getOrDefault(share.id(), 0L);
-            if (share.bytesToReceive() > MAX_SHARE_OF_FREE_SPACE * freeBytes) {
-                return ClusterCommandOutcome.refused(
-                        share.id() + " would receive about " + Units.bytes(share.bytesToReceive()) + ", but has only "
-                                + Units.bytes(freeBytes) + " free. Enlarge its disk, or go back to the previous size");
-            }
+        List<String> shortages =
+                PlanSpace.shortages(plan, node -> follow.freeBytes().getOrDefault(node, 0L));
+        if (!shortages.isEmpty()) {
+            return ClusterCommandOutcome.refused(
+                    shortages.getFirst() + ". Enlarge its disk, or go back to the previous size");
         }
         propose.accept(new Proposal(nextNumber(), self, follow.base(), plan.after(), plan.excluded()));
         return answer;

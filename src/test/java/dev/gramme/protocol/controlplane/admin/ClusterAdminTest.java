@@ -32,8 +32,11 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.replica.DiskReserve;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -220,9 +223,21 @@ class ClusterAdminTest {
         assertThat(agreement.topology().target()).isNull();
     }
 
-    private String followLeaveOfN4(long freeBytes) {
+    @Test
+    void a_plan_warns_of_each_receiver_whose_free_space_is_only_its_reserve() {
+        stage(StagedChange.Kind.LEAVE, N4, 0, null);
+        RingPlan plan = Objects.requireNonNull(ask(new ClusterCommand.Plan()).plan());
+
+        // n3 has not reported, and n4 receives nothing.
+        assertThat(PlanSpace.warnings(plan, Map.of(N1, DiskReserve.BASE_BYTES, N2, 1L << 30, N4, 0L)))
+                .singleElement()
+                .asString()
+                .contains("n1 would receive", "room for only 0", "enlarge");
+    }
+
+    private String followLeaveOfN4(long bytesAboveReserve) {
         SortedMap<NodeId, Long> free = new TreeMap<>();
-        records.keySet().forEach(id -> free.put(id, freeBytes));
+        records.keySet().forEach(id -> free.put(id, DiskReserve.BASE_BYTES + bytesAboveReserve));
         StagedChange leave = new StagedChange(N4, 0, 1, StagedChange.Kind.LEAVE, 0, null);
         return ask(new ClusterCommand.Follow(1, List.of(leave), free)).refusal();
     }
