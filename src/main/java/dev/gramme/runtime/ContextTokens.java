@@ -2,7 +2,9 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.ContextToken;
+import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.beans.VectorClocks;
 
@@ -14,15 +16,22 @@ import dev.gramme.runtime.beans.VectorClocks;
 final class ContextTokens implements VectorClocks {
     private final ContextToken token;
     private final RingAdmin ring;
+    private final Buckets buckets;
 
-    ContextTokens(ContextToken token, RingAdmin ring) {
+    ContextTokens(ContextToken token, RingAdmin ring, Buckets buckets) {
         this.token = token;
         this.ring = ring;
+        this.buckets = buckets;
     }
 
     @Override
     public String encode(Key key, ClientContext context) {
         return token.forMembers(ring.view().newestFormatOfAll()).encode(key, context);
+    }
+
+    @Override
+    public ConflictPolicy policy(Key key) {
+        return buckets.properties(key.bucket()).policy();
     }
 
     @Override

@@ -142,7 +142,8 @@ final class RunningNode {
     }
 
     VectorClocks vectorClocks() {
-        return new ContextTokens(new ContextToken(parts.settings.clusterKeys().toArray(Bytes[]::new)), parts.control);
+        return new ContextTokens(
+                new ContextToken(parts.settings.clusterKeys().toArray(Bytes[]::new)), parts.control, buckets());
     }
 
     TransactionCoordinator transactions() {

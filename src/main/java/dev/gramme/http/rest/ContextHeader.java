@@ -6,6 +6,7 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.vertx.core.MultiMap;
@@ -60,6 +61,14 @@ public final class ContextHeader {
     /** Returns the context that a client gets with this read. */
     public static String encode(GetOutcome.Read read, Key key, VectorClocks contexts) {
         VersionSet versions = read.versions();
-        return contexts.encode(key, new ClientContext(versions.context(), versions.latestTime(), read.fastest()));
+        ClientContext seen = new ClientContext(versions.context(), versions.latestTime(), read.fastest());
+        return versions.siblings().size() == 1
+                ? encode(seen, versions.siblings().getFirst().dot(), key, contexts)
+                : contexts.encode(key, seen);
+    }
+
+    /** Returns the context that a client gets with the version that it has read or written. */
+    public static String encode(ClientContext seen, Dot version, Key key, VectorClocks contexts) {
+        return contexts.encode(key, seen.isLong() ? seen.shortened(contexts.policy(key), version) : seen);
     }
 }

@@ -2,6 +2,8 @@ package dev.gramme.model.request;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Dot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,24 @@ import org.jspecify.annotations.Nullable;
 public record ClientContext(
         CausalContext seen, long time, @Nullable NodeId fastest) {
     public static final ClientContext NONE = new ClientContext(CausalContext.EMPTY, 0, null);
+
+    private static final int MAX_SHORT_ENTRIES = 32;
+
+    public boolean isLong() {
+        return seen.size() + seen.ranges().size() > MAX_SHORT_ENTRIES;
+    }
+
+    /**
+     * Returns the least that a client needs after it has read or written that version. If the last write wins, the time
+     * decides anyway. Other buckets need every actor, or a stale replica would keep a replaced value.
+     */
+    public ClientContext shortened(ConflictPolicy policy, Dot version) {
+        if (policy != ConflictPolicy.LAST_WRITE_WINS) {
+            return this;
+        }
+        CausalContext upTo = CausalContext.of(version);
+        return new ClientContext(seen.covers(upTo) ? upTo : CausalContext.EMPTY.withDot(version), time, fastest);
+    }
 
     /** Returns a context that covers both. */
     public ClientContext join(ClientContext other) {

@@ -2,6 +2,7 @@ package dev.gramme.runtime.beans;
 
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
 
 /**
  * Encodes and decodes the vector clocks that clients carry from a read to a write as their context (Dynamo 4.4). They
@@ -12,6 +13,9 @@ import dev.gramme.model.ring.Key;
  */
 public interface VectorClocks {
     String encode(Key key, ClientContext context);
+
+    /** The policy of the key's bucket, which decides how much of a clock a client needs. */
+    ConflictPolicy policy(Key key);
 
     /**
      * @throws dev.gramme.model.encoding.MalformedException if this cluster did not make the context for this key, or if

@@ -197,6 +197,11 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
     }
 
     @Override
+    public ConflictPolicy policy(Key key) {
+        return properties(key.bucket()).policy();
+    }
+
+    @Override
     public ClientContext decode(Key key, String encoded) {
         return TOKENS.decode(key, encoded);
     }

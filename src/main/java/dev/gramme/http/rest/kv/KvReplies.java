@@ -304,7 +304,7 @@ public final class KvReplies {
 
     private static Reply written(PutOutcome.Written written, Key key, VectorClocks contexts, Reply done) {
         ClientContext seen = new ClientContext(written.context(), written.time(), written.coordinator());
-        done.header(ContextHeader.NAME, contexts.encode(key, seen));
+        done.header(ContextHeader.NAME, ContextHeader.encode(seen, written.dot(), key, contexts));
         ContentHeaders.expires(done, written.expiresMillis());
         if (written.siblings() > 1) {
             // No ETag: that of the next read depends on the other siblings too, whose dots are not known here.

@@ -9,6 +9,7 @@ import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.runtime.beans.Buckets;
@@ -83,6 +84,11 @@ public final class MiniClusterBuckets implements Buckets, VectorClocks {
     @Override
     public String encode(Key key, ClientContext context) {
         return tokens.encode(key, context);
+    }
+
+    @Override
+    public ConflictPolicy policy(Key key) {
+        return properties(key.bucket()).policy();
     }
 
     @Override
