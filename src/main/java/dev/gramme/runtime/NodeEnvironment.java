@@ -10,6 +10,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.codec.AccessKeyCodec;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
@@ -285,8 +286,8 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     @Override
-    public void resumeActor() {
-        afterWrites(storage::resumeActor);
+    public void settleActor(ActorFate fate) {
+        afterWrites(() -> storage.settleActor(fate));
     }
 
     PersistedMarks marks() {

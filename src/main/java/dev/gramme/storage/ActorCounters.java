@@ -4,6 +4,7 @@ import dev.gramme.model.version.ActorLine;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Invariants;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
@@ -11,6 +12,7 @@ import dev.gramme.storage.directory.DirectoryIdentity.Actors;
 import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -122,9 +124,26 @@ final class ActorCounters implements DotSource {
         owner = provisional;
     }
 
-    synchronized void resume() {
-        owner = lastingOwner();
+    synchronized void settle(ActorFate fate) {
+        Counter waiting = suspended;
+        if (waiting == null) {
+            return;
+        }
+        OptionalLong skipped = fate.skippedCounters(directory.stoppedMicros());
+        if (skipped.isEmpty()) {
+            renewActor();
+            return;
+        }
+        // The block moves along unsaved, for the reason given at renewed().
+        waiting.reserved += skipped.getAsLong();
+        waiting.last.addAndGet(skipped.getAsLong());
+        owner = waiting;
         suspended = null;
+    }
+
+    @Override
+    public boolean isProvisional() {
+        return suspended != null;
     }
 
     /** A provisional actor is never saved, and needs no reservation. */
@@ -198,7 +217,7 @@ final class ActorCounters implements DotSource {
     /** Saves the last counters for the next start. No dot may be minted after that. */
     synchronized void close() throws IOException {
         isClosed = true;
-        resume();
+        settle(ActorFate.RENEW);
         renewHintIfNeeded();
         directory.saveActors(new Actors(owner.actor, owner.last.get(), hint.actor, hint.last.get()));
     }

@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Mutation;
@@ -152,7 +153,7 @@ public final class NodeStorage implements AutoCloseable {
         return engine.actorCounters;
     }
 
-    /** After a clean shutdown, writes as a provisional actor until {@link #resumeActor}. Call it before any write. */
+    /** After a clean shutdown, writes as a provisional actor until {@link #settleActor}. Call it before any write. */
     public void suspendActor() {
         if (status().keepsActors()) {
             engine.actorCounters.suspend();
@@ -160,8 +161,8 @@ public final class NodeStorage implements AutoCloseable {
     }
 
     /** Does nothing if the actor has been renewed meanwhile. May wait for the disk. */
-    public void resumeActor() {
-        engine.actorCounters.resume();
+    public void settleActor(ActorFate fate) {
+        engine.actorCounters.settle(fate);
     }
 
     public IncompletePartitionsFile incompletePartitions() {

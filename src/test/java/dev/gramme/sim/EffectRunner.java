@@ -92,7 +92,7 @@ final class EffectRunner {
                                 error -> process.post(new ControlEvent.TopologyPersisted(keep.sequence(), error)));
             }
             case ControlEffect.SaveMarks write -> saveMarks(write);
-            case ControlEffect.ResumeActor ignored -> node.dots().resume();
+            case ControlEffect.SettleActor settle -> node.dots().settle(settle.fate());
             case ControlEffect.Administered done -> requests.answer(done);
             case ControlEffect.Followed followed ->
                 cluster.statefulSet().orElseThrow().decided(node, process, followed.decision());

@@ -24,6 +24,11 @@ record RecordingDotSource(SimCluster cluster, NodeId node, DotSource source) imp
     }
 
     @Override
+    public boolean isProvisional() {
+        return source.isProvisional();
+    }
+
+    @Override
     public CausalContext suspendedDots() {
         return source.suspendedDots();
     }

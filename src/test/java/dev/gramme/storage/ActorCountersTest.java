@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.gramme.model.version.ActorLine;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.file.UnavailableFiles;
@@ -47,7 +48,7 @@ class ActorCountersTest {
             counters.suspend();
             long provisional = counters.mint().actor();
             CausalContext suspended = counters.suspendedDots();
-            counters.resume();
+            counters.settle(ActorFate.RESUME);
             Dot after = counters.mint();
 
             assertThat(List.of(before.actor(), hintActor, provisional, counters.hintActor()))
@@ -66,10 +67,48 @@ class ActorCountersTest {
 
             counters.suspend();
             counters.renewActor();
-            counters.resume();
+            counters.settle(ActorFate.RESUME);
 
             assertThat(ActorLine.isLater(counters.actor(), before)).isTrue();
         }
+    }
+
+    @Test
+    void a_shutdown_before_the_verdict_gives_up_the_suspended_actor() throws IOException {
+        try (DataDirectory opened = DataDirectory.open(settings(directory), Disk.REAL)) {
+            ActorCounters counters = new ActorCounters(opened, Runnable::run, new UnavailableFiles());
+            long before = counters.actor();
+
+            counters.suspend();
+            counters.close();
+
+            assertThat(ActorLine.isLater(opened.identity().actors().owner(), before))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void a_lone_node_skips_a_counter_for_each_microsecond_that_it_was_stopped() throws IOException {
+        Dot before;
+        try (DataDirectory opened = DataDirectory.open(settings(directory), Disk.REAL)) {
+            ActorCounters counters = new ActorCounters(opened, Runnable::run, new UnavailableFiles());
+            before = counters.mint();
+            counters.close();
+            opened.markClosed();
+        }
+        try (DataDirectory opened = DataDirectory.open(settings(directory), Disk.REAL)) {
+            ActorCounters counters = new ActorCounters(opened, Runnable::run, new UnavailableFiles());
+            counters.suspend();
+            counters.settle(ActorFate.SKIP_AHEAD);
+
+            assertThat(opened.stoppedMicros()).isPositive();
+            assertEquals(new Dot(before.actor(), before.counter() + opened.stoppedMicros() + 1), counters.mint());
+        }
+    }
+
+    @Test
+    void a_lone_node_whose_clock_has_gone_back_takes_a_new_actor() {
+        assertThat(ActorFate.SKIP_AHEAD.skippedCounters(-1)).isEmpty();
     }
 
     @Test

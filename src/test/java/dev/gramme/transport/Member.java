@@ -162,7 +162,7 @@ final class Member implements AutoCloseable {
                 happens(new ControlEvent.LoopCaughtUp(
                         0, published.view().topology().epoch()));
             case ControlEffect.SaveMarks ignored -> {}
-            case ControlEffect.ResumeActor ignored -> {}
+            case ControlEffect.SettleActor ignored -> {}
             case ControlEffect.Followed ignored -> {}
             case ControlEffect.Stop stop -> stopped = stop.reason();
             case ControlEffect.Administered done -> answers.add(done.answer());

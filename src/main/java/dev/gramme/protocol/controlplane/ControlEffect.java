@@ -89,8 +89,8 @@ public sealed interface ControlEffect extends Effect {
      */
     record SaveMarks(SavedMarks marks, @Nullable NodeId witness, boolean isWiped) implements ControlEffect {}
 
-    /** Continue with the actor of the last run, if it was shut down cleanly and no data has been lost since. */
-    record ResumeActor() implements ControlEffect {}
+    /** Stop writing as a provisional actor. Does nothing after a crash, or if lost data has renewed the actor. */
+    record SettleActor(ActorFate fate) implements ControlEffect {}
 
     /** Answers {@link ControlEvent.Administer} and {@link ControlEvent.ChangeAccessKeys}. */
     record Administered(long request, ClusterCommandOutcome answer) implements ControlEffect {}

@@ -12,6 +12,7 @@ import dev.gramme.protocol.core.hedge.Hedging;
  * @param latency how fast the peers answer, and how many messages to them are in flight
  * @param hedging decides when requests ask a further node
  * @param incompleteReplicas the replicas that gets should ask last
+ * @param restartedOwners the owners that puts should ask last
  * @param operations the requests in progress
  * @param sharedVersions combines concurrent changes of one document
  * @param bundleSizes bounds the memory of a batch of puts
@@ -24,6 +25,7 @@ public record CoordinatorContext(
         PeerLatency latency,
         Hedging hedging,
         IncompleteReplicas incompleteReplicas,
+        RestartedOwners restartedOwners,
         OperationTable operations,
         SharedVersions sharedVersions,
         BundleSizes bundleSizes,

@@ -36,7 +36,7 @@ public final class ReplicaSelector {
      * concurrent ones can be combined into one put ({@link SharedVersions}) and seldom make siblings.
      *
      * <p>Owners in this site come before those of other sites, so each site has its own first owner of a document.
-     * Within a site, slow owners come after the others.
+     * Within a site, slow owners come after the others. {@link RestartedOwners} come after those of all sites.
      */
     public static List<NodeId> coordinators(CommandRequest request, EventContext event, CoordinatorContext context) {
         NodeId self = context.self();
@@ -46,6 +46,10 @@ public final class ReplicaSelector {
                 : context.ownDisk().isStalled(request.key(), event.cluster());
         List<NodeId> nodes = coordinators(
                 request, event.cluster(), self, node -> context.hedging().isSlow(node, event.nanos()));
+        if (!request.isStrong()) {
+            context.restartedOwners()
+                    .moveBack(nodes, request.partition(), context.local().isActorProvisional(), event);
+        }
         if (avoidsDisk && nodes.remove(self)) {
             nodes.add(self);
         }

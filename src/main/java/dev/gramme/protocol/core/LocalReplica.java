@@ -28,6 +28,9 @@ public interface LocalReplica {
     /** Whether the disk takes writes that free space, as a full one usually does. */
     boolean takesDeletes();
 
+    /** Whether new versions get an actor that this node will give up as soon as it can. */
+    boolean isActorProvisional();
+
     /** Null if the partition's store can't be read. */
     @Nullable
     ReadResult read(int partition, Key key, ClusterState clusterState);

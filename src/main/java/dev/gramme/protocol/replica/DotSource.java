@@ -18,13 +18,11 @@ public interface DotSource {
     /** Returns a new dot for a key that this node coordinates as a fallback. */
     Dot mintForHint();
 
-    /**
-     * Covers all dots so far of the last run's actor, while this node writes as a provisional one and may yet resume
-     * it. Empty otherwise.
-     */
-    default CausalContext suspendedDots() {
-        return CausalContext.EMPTY;
-    }
+    /** Whether this node writes as a provisional actor, and may yet resume that of its last run. */
+    boolean isProvisional();
+
+    /** Covers all dots so far of the last run's actor, while the current one is provisional. Empty otherwise. */
+    CausalContext suspendedDots();
 
     /** Whether the next call may wait for the disk, because few of the reserved dots are left. */
     default boolean mayWait() {

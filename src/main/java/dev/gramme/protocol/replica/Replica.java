@@ -130,6 +130,11 @@ public final class Replica implements LocalReplica {
     }
 
     @Override
+    public boolean isActorProvisional() {
+        return dots.isProvisional();
+    }
+
+    @Override
     public boolean takesDeletes() {
         return stateView.takesDeletes();
     }

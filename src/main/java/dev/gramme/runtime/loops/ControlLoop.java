@@ -341,7 +341,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             case ControlEffect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
             case ControlEffect.PersistTopology keep -> environment.persistTopology(keep);
             case ControlEffect.SaveMarks write -> environment.saveMarks(write);
-            case ControlEffect.ResumeActor ignored -> environment.resumeActor();
+            case ControlEffect.SettleActor settle -> environment.settleActor(settle.fate());
             case ControlEffect.BucketSet set -> answer(set.request(), set);
             case ControlEffect.Administered administered -> {
                 // An operator who now asks for the status must see the result of the command.

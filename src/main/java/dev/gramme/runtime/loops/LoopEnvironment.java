@@ -6,6 +6,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.clock.ClusterTime;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
@@ -75,8 +76,8 @@ public interface LoopEnvironment {
     /** Writes on another thread. {@link ControlEvent.MarksSaved} follows. */
     void saveMarks(ControlEffect.SaveMarks write);
 
-    /** See {@link ControlEffect.ResumeActor}. */
-    void resumeActor();
+    /** See {@link ControlEffect.SettleActor}. */
+    void settleActor(ActorFate fate);
 
     /** Brings {@link #sites} up to date. Call this on the control loop. */
     void updateSites(ClusterSnapshot cluster, long nowNanos);

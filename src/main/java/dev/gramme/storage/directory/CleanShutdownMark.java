@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -44,6 +46,11 @@ record CleanShutdownMark(String inode, String changed, String born) {
     /** This mark as the file {@code identity} keeps it; empty if it can match none. */
     String text() {
         return inode.isEmpty() ? "" : String.join(SEPARATOR, inode, changed, born);
+    }
+
+    /** Returns the age of a file that exists. */
+    long microsUntil(Instant now) {
+        return ChronoUnit.MICROS.between(Instant.EPOCH.plusNanos(Long.parseLong(changed)), now);
     }
 
     /** Whether nothing has happened to the file since {@code saved} was made of it. */

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -65,13 +66,19 @@ public final class DataDirectory implements AutoCloseable {
     private final FileStamp rootStamp;
     private final Map<String, SmallFile> smallFiles = new ConcurrentSkipListMap<>();
     private final boolean cleanStart;
+    private final long stoppedMicros;
     private final boolean isIdentityFromCopy;
     private DirectoryIdentity identity;
     private volatile FileChannel lockFile;
     private volatile FileStamp lockStamp;
 
     private DataDirectory(
-            Path root, FileChannel lockFile, boolean cleanStart, boolean isIdentityFromCopy, DirectoryIdentity identity)
+            Path root,
+            FileChannel lockFile,
+            boolean cleanStart,
+            long stoppedMicros,
+            boolean isIdentityFromCopy,
+            DirectoryIdentity identity)
             throws IOException {
         this.root = root;
         this.rootStamp = FileStamp.ofExisting(root);
@@ -79,6 +86,7 @@ public final class DataDirectory implements AutoCloseable {
         this.quarantine = new Quarantine(root);
         this.lockFile = lockFile;
         this.cleanStart = cleanStart;
+        this.stoppedMicros = stoppedMicros;
         this.isIdentityFromCopy = isIdentityFromCopy;
         this.identity = identity;
         List.of("identity", IDENTITY_COPY, "checkpoint").forEach(this::smallFile);
@@ -135,6 +143,7 @@ public final class DataDirectory implements AutoCloseable {
         DirectoryIdentity.Actors newActors = DirectoryIdentity.Actors.random();
         DirectoryIdentity found = readIdentity(root, logSecret);
         boolean clean = false;
+        long stoppedMicros = 0;
         DirectoryIdentity next;
         if (found == null) {
             refuseForeign(root);
@@ -153,6 +162,7 @@ public final class DataDirectory implements AutoCloseable {
             new Ballast(root, disk).releaseForStart();
             CleanShutdownMark mark = CleanShutdownMark.of(root.resolve("closed"));
             clean = mark.matches(found.shutdownMark());
+            stoppedMicros = clean ? mark.microsUntil(Instant.now()) : 0;
             // The identity's shutdown mark is empty while a node runs, and so after a crash.
             if (found.shutdownMark().equals(FROM_COPY)) {
                 IncompletePartitionsFile.createWithAll(root, settings.partitions());
@@ -175,7 +185,7 @@ public final class DataDirectory implements AutoCloseable {
             disk.delete(closed);
         }
         boolean isFromCopy = found != null && found.shutdownMark().equals(FROM_COPY);
-        return new DataDirectory(root, lock, clean, isFromCopy, next);
+        return new DataDirectory(root, lock, clean, stoppedMicros, isFromCopy, next);
     }
 
     static String newLogSecret() {
@@ -394,6 +404,11 @@ public final class DataDirectory implements AutoCloseable {
     /** Writes the file {@code identity} again, from memory. Durable when this returns. */
     public synchronized void rewriteIdentity() throws IOException {
         save(identity);
+    }
+
+    /** The time from the last clean shutdown to this start, by this machine's clock; 0 after any other end. */
+    public long stoppedMicros() {
+        return stoppedMicros;
     }
 
     /** Marks a clean shutdown. Everything must be in the stores and fsynced. */

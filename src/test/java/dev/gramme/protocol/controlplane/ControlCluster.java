@@ -333,7 +333,7 @@ public final class ControlCluster {
                 marksOnDisk.put(process.id, write.marks());
                 deliver(process, new ControlEvent.MarksSaved(write.witness() != null || write.isWiped(), true));
             }
-            case ControlEffect.ResumeActor ignored -> {}
+            case ControlEffect.SettleActor ignored -> {}
             case ControlEffect.Followed followed -> throw new AssertionError("these nodes follow no size");
             case ControlEffect.Stop stop -> {
                 process.stops.add(stop.reason());

@@ -5,6 +5,7 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
@@ -62,6 +63,7 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
 
     public long actor;
     public long hintActor;
+    public boolean isActorProvisional;
     private long counter;
 
     public MemoryDisk(int number) {
@@ -334,6 +336,16 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     @Override
     public Dot mintForHint() {
         return new Dot(hintActor, ++counter);
+    }
+
+    @Override
+    public boolean isProvisional() {
+        return isActorProvisional;
+    }
+
+    @Override
+    public CausalContext suspendedDots() {
+        return CausalContext.EMPTY;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.gramme.sim.disk;
 import dev.gramme.model.version.ActorLine;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.sim.engine.Randomness;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,11 @@ public final class SimDotSource implements DotSource {
             return copy;
         }
 
+        void skip(long counters) {
+            counter += counters;
+            reserved += counters;
+        }
+
         Dot mint() {
             counter++;
             if (counter > reserved) {
@@ -47,6 +53,8 @@ public final class SimDotSource implements DotSource {
     private Actor hintActor;
     private @Nullable Actor suspended;
     private boolean hintActorIsOutdated;
+    private long closedMillis;
+    private long stoppedMicros;
 
     public SimDotSource(Randomness random) {
         this.random = random;
@@ -77,9 +85,15 @@ public final class SimDotSource implements DotSource {
         hintActor.counter = Math.max(0, hintActor.reserved - BLOCK);
     }
 
+    /** Stops cleanly, at this time of day. */
+    public void close(long wallMillis) {
+        settle(ActorFate.RENEW);
+        closedMillis = wallMillis;
+    }
+
     /** Starts with a provisional actor, as a node does after a clean stop. */
-    public void suspend() {
-        resume();
+    public void suspend(long wallMillis) {
+        stoppedMicros = 1_000 * (wallMillis - closedMillis);
         suspended = actor;
         actor = new Actor(ActorLine.next(hintActor.id, random.next()));
         hintActor = new Actor(ActorLine.next(actor.id, random.next()));
@@ -88,14 +102,27 @@ public final class SimDotSource implements DotSource {
     /** Returns the actors and counters as an image of a cleanly stopped node has them. */
     public SimDotSource copy() {
         SimDotSource copy = new SimDotSource(random);
-        copy.actor = (suspended == null ? actor : suspended).copy();
+        copy.actor = actor.copy();
+        copy.closedMillis = closedMillis;
         copy.hintActor = hintActor.copy();
         return copy;
     }
 
-    public void resume() {
+    public void settle(ActorFate fate) {
+        if (suspended != null) {
+            resume();
+            fate.skippedCounters(stoppedMicros).ifPresentOrElse(actor::skip, this::renewActor);
+        }
+    }
+
+    private void resume() {
         actor = suspended == null ? actor : suspended;
         suspended = null;
+    }
+
+    @Override
+    public boolean isProvisional() {
+        return suspended != null;
     }
 
     @Override

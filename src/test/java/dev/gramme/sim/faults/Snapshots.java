@@ -102,21 +102,30 @@ final class Snapshots {
 
     /** See {@link Fault#RESTORE_ALL_SNAPSHOTS}. */
     void restoreAll() {
+        if (dice.chance(0.4)) {
+            restoreAllOfStoppedCluster();
+            return;
+        }
         after(500, () -> takeSnapshot(dice.chance(0.5)));
         others.forEach(node -> after(1_000 + WITNESSED_MILLIS + dice.between(0, 2_000), node::snapshotDisk));
         after(4_000 + WITNESSED_MILLIS, () -> {
             restored.rollBackDisk(isOnlyFault() ? Witnesses.SOME : Witnesses.UNCERTAIN);
             others.forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
-            // The manual asks for this on all nodes, but those with a witness must be safe without it.
-            cluster.nodes().stream().filter(this::hasNoWitness).forEach(SimNode::deleteShutdownMark);
             cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
         });
     }
 
-    private boolean hasNoWitness(SimNode node) {
-        SavedMarks snapshot = node.disk().marksOfSnapshot();
-        return cluster.nodes().stream()
-                .allMatch(other -> snapshot.accountsFor(other.disk().marks().of(node.id())));
+    /** The cluster stops for its snapshots, as before an upgrade, so that no disk has a witness. */
+    private void restoreAllOfStoppedCluster() {
+        after(1_500, () -> {
+            cluster.nodes().forEach(SimNode::stopCleanly);
+            cluster.nodes().forEach(SimNode::snapshotDisk);
+            cluster.nodes().forEach(SimNode::start);
+        });
+        after(4_000 + WITNESSED_MILLIS, () -> {
+            cluster.nodes().forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
+            cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
+        });
     }
 
     /** Other faults may keep the marks from reaching the witnesses that a script has planned. */

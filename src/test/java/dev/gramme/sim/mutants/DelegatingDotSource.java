@@ -23,6 +23,11 @@ class DelegatingDotSource implements DotSource {
     }
 
     @Override
+    public boolean isProvisional() {
+        return dots.isProvisional();
+    }
+
+    @Override
     public CausalContext suspendedDots() {
         return dots.suspendedDots();
     }

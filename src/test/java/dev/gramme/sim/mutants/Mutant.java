@@ -427,6 +427,8 @@ enum Mutant {
     IGNORES_LATE_WITNESSES(
             "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.IgnoresLateWitnesses::new),
     RESUMES_ACTOR_AT_ONCE("an image restored twice", DotsAreUnique.class, RollbackMutants.ResumesActorAtOnce::new),
+    TRUSTS_RESTARTED_WITNESSES(
+            "all disks restored from snapshots", DotsAreUnique.class, RollbackMutants.TrustsRestartedWitnesses::new),
     FOLLOWS_OWN_CLOCK("one clock is far off", TimeFollowsMajority.class, ClockMutants.FollowsOwnClock::new),
     TRUSTS_UNCHECKED_CLOCK("one clock is far off", TimeFollowsMajority.class, ClockMutants.TrustsUncheckedClock::new),
     COMPARES_CLOCKS_ONCE("all clocks step at once", TimeFollowsMajority.class, ClockMutants.ComparesClocksOnce::new),

@@ -2,6 +2,7 @@ package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
@@ -18,7 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Mutants of the check for rolled-back disks. */
-final class RollbackMutants {
+public final class RollbackMutants {
     private RollbackMutants() {}
 
     private static Message.DiskMarks withoutEvidence(Message.DiskMarks m) {
@@ -127,7 +128,18 @@ final class RollbackMutants {
     static final class ResumesActorAtOnce implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            return Stream.concat(Stream.of(new ControlEffect.ResumeActor()), effects.stream())
+            return Stream.concat(Stream.of(new ControlEffect.SettleActor(ActorFate.RESUME)), effects.stream())
+                    .toList();
+        }
+    }
+
+    /** Resumes its actor on the word of members that have restarted too, as 0.7 does. */
+    public static final class TrustsRestartedWitnesses implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            Effect resume = new ControlEffect.SettleActor(ActorFate.RESUME);
+            return effects.stream()
+                    .map(each -> each instanceof ControlEffect.SettleActor ? resume : each)
                     .toList();
         }
     }

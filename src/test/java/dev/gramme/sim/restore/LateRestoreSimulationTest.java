@@ -24,6 +24,7 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.checks.RollbacksAreNoticed.Witnesses;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Trace;
+import dev.gramme.sim.mutants.RollbackMutants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients go on writing after a loss, and the backup is restored only then. */
 @Tag("slow")
@@ -49,24 +51,29 @@ class LateRestoreSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, true", "true, false"})
-    void an_old_context_covers_new_writes_unless_the_shutdown_marks_are_deleted(boolean deletes, boolean isCovered) {
+    @ValueSource(booleans = {false, true})
+    void a_context_from_before_a_rollback_of_all_disks_covers_no_new_write(boolean restartsAgain) {
         Randomness dice = new Randomness(1);
         start(SimCluster.forCosts(dice, Tampering.NONE, new Trace(null)), dice);
         write(keys, value(0));
         whileStopped(SimNode::snapshotDisk);
         IntStream.rangeClosed(1, 4).forEach(number -> write(keys, value(number)));
         List<Message.KeyState> seen = client.backUp();
-        whileStopped(node -> {
-            node.rollBackDisk(Witnesses.UNCERTAIN);
-            if (deletes) {
-                node.deleteShutdownMark();
-            }
-        });
+        cluster.nodes().forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
+        // With one member down, the others learn of each other's runs, but can't settle their actors.
+        List<SimNode> early = restartsAgain ? cluster.nodes().subList(0, 3) : List.of();
+        early.forEach(SimNode::start);
+        for (SimNode node : early) {
+            client.advance(4_000);
+            node.stopCleanly();
+            node.start();
+        }
+        cluster.nodes().forEach(SimNode::start);
+        client.advance(4_000);
         write(keys, value(50));
 
         assertThat(seen.stream().filter(each -> keys.contains(each.key())).anyMatch(this::coversCurrentState))
-                .isEqualTo(isCovered);
+                .isFalse();
     }
 
     private boolean coversCurrentState(Message.KeyState old) {
@@ -75,9 +82,9 @@ class LateRestoreSimulationTest {
 
     @ParameterizedTest
     @CsvSource({"1, SIBLINGS", "2, LAST_WRITE_WINS", "3, MERGE"})
-    void writes_after_a_rollback_of_all_disks_are_kept_and_reported(long seed, ConflictPolicy policy) {
+    void writes_for_which_an_older_version_reused_dots_are_kept_and_reported(long seed, ConflictPolicy policy) {
         Randomness dice = new Randomness(seed);
-        start(SimCluster.forCosts(dice, Tampering.NONE, new Trace(null)), dice);
+        start(SimCluster.forCosts(dice, new RollbackMutants.TrustsRestartedWitnesses(), new Trace(null)), dice);
         client.set(BucketProperties.builder("orders").policy(policy).build());
         write(keys, value(0));
         whileStopped(SimNode::snapshotDisk);
@@ -115,10 +122,7 @@ class LateRestoreSimulationTest {
         whileStopped(SimNode::snapshotDisk);
         write(List.of(changed, keys.get(2)), value(1));
         List<Message.KeyState> backup = client.backUp();
-        whileStopped(node -> {
-            node.rollBackDisk(Witnesses.UNCERTAIN);
-            node.deleteShutdownMark();
-        });
+        whileStopped(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
         write(List.of(changed, unchanged), Content.delete());
 
         assertThat(restore(backup))

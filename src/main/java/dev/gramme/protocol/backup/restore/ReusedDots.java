@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 /**
  * Recognises the writes that a backup seems to have replaced, although they were made after it.
  *
- * <p>If all disks go back to snapshots, no member witnesses the rollback, and the nodes mint dots again that a newer
- * backup already covers. The times reveal this, because a version is always later than those that it replaces
- * ({@link VersionSet#put}). The two states then disagree on what their dots mean, so they can't be merged.
+ * <p>Nodes of 0.7 or earlier whose disks all go back to snapshots, and machines whose memory goes back too, mint dots
+ * again that a newer backup already covers. The times reveal this, because a version is always later than those that it
+ * replaces ({@link VersionSet#put}). The two states then disagree on what their dots mean, so they can't be merged.
  */
 final class ReusedDots {
     private ReusedDots() {}

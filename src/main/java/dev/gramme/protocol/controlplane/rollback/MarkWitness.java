@@ -34,6 +34,11 @@ final class MarkWitness {
         return heard != null && heard.isSaved() && heard.remembered().bootId() == bootId;
     }
 
+    /** Whether the process that has answered is the one that made the mark. */
+    boolean isStillInRunOf(DiskMark mark) {
+        return heard != null && heard.bootId() == mark.bootId();
+    }
+
     /** The mark to tell it. A new mark replaces its evidence, so the disk must account for that first. */
     DiskMark markToTell(SavedMarks durable, long bootId) {
         return heard != null && durable.accountsFor(heard.remembered()) ? durable.latestOf(bootId) : DiskMark.NONE;

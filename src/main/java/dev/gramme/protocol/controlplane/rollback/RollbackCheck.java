@@ -4,6 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.ControlSettings;
@@ -33,6 +34,7 @@ public final class RollbackCheck {
     private final long bootId;
     private final long roundTripNanos;
     private final boolean isDiskNew;
+    private final SavedMarks marksAtStart;
     private final MarkJournal journal;
     private final SortedMap<NodeId, MarkWitness> witnesses = new TreeMap<>();
     private final SortedSet<NodeId> sharingPartitions = new TreeSet<>();
@@ -41,7 +43,7 @@ public final class RollbackCheck {
     private long deadlineAloneNanos = NEVER;
     private boolean hasHeardEnough;
     private boolean hasWaitedAlone;
-    private boolean isActorResumed;
+    private boolean isActorSettled;
 
     /** @param isDiskNew whether the disk holds no ring */
     public RollbackCheck(ControlSettings settings, SavedMarks saved, boolean isDiskNew, Topology topology) {
@@ -49,6 +51,7 @@ public final class RollbackCheck {
         this.bootId = settings.bootId();
         this.roundTripNanos = settings.timings().zoneRoundTripMillis() * 1_000_000L;
         this.isDiskNew = isDiskNew;
+        this.marksAtStart = saved;
         this.journal = new MarkJournal(bootId, saved);
         this.topology = topology;
         findWitnesses();
@@ -153,9 +156,9 @@ public final class RollbackCheck {
         if (!hasHeardEnough && hasRing()) {
             countAnswers(swim, nowNanos);
         }
-        if (!isActorResumed && isPassed() && isRunKnownToAll()) {
-            isActorResumed = true;
-            effects.add(new ControlEffect.ResumeActor());
+        if (!isActorSettled && isPassed() && isRunKnownToAll()) {
+            isActorSettled = true;
+            effects.add(new ControlEffect.SettleActor(actorFate()));
         }
     }
 
@@ -211,6 +214,15 @@ public final class RollbackCheck {
 
     private boolean isRunKnownToAll() {
         return hasRing() && witnesses.values().stream().allMatch(witness -> witness.hasSavedRun(bootId));
+    }
+
+    private ActorFate actorFate() {
+        if (witnesses.isEmpty()) {
+            return ActorFate.SKIP_AHEAD;
+        }
+        boolean hasOneKeptRunning = witnesses.entrySet().stream()
+                .anyMatch(witness -> witness.getValue().isStillInRunOf(marksAtStart.of(witness.getKey())));
+        return hasOneKeptRunning ? ActorFate.RESUME : ActorFate.RENEW;
     }
 
     private ControlEffect answer(NodeId to, long receiverBootId) {

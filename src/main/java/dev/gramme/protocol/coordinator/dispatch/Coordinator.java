@@ -28,6 +28,7 @@ import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;
+import dev.gramme.protocol.coordinator.RestartedOwners;
 import dev.gramme.protocol.coordinator.StoredSize;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.get.GetOperation;
@@ -87,6 +88,7 @@ public final class Coordinator {
                 new PeerLatency(limits.maxInFlightPerPeer()),
                 hedging,
                 new IncompleteReplicas(),
+                new RestartedOwners(limits.self()),
                 operations,
                 new WaitingChanges(),
                 new BundleSizes(),
@@ -318,6 +320,7 @@ public final class Coordinator {
 
     /** Takes over a new view of the cluster, which may come with a new topology: see {@link #isCaughtUp}. */
     public void viewChanged(EventContext event) {
+        context.restartedOwners().viewChanged(event);
         operations.topologyChanged(event.cluster().view().topology().epoch());
         inBundles(() -> {
             for (Operation operation : operations.all()) {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.controlplane.rollback;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ActorFate;
 import dev.gramme.protocol.controlplane.ControlCluster;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.controlplane.ControlEffect;
@@ -12,6 +13,8 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first of five members is restarted, on its own disk or on a snapshot. */
 class RolledBackDiskTest {
@@ -98,11 +101,32 @@ class RolledBackDiskTest {
         cluster.at(5).isDiskFull = true;
         Process restarted = cluster.restart(1);
         cluster.run(3_000);
-        assertThat(restarted.effects).doesNotContain(new ControlEffect.ResumeActor());
+        assertThat(restarted.effects).noneMatch(ControlEffect.SettleActor.class::isInstance);
 
         cluster.at(5).isDiskFull = false;
         cluster.run(2_000);
-        assertThat(restarted.effects).containsOnlyOnce(new ControlEffect.ResumeActor());
+        assertThat(restarted.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorFate.RESUME));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, RESUME", "5, RENEW"})
+    void the_actor_is_resumed_only_if_a_witness_has_kept_running(int stopped, ActorFate fate) {
+        IntStream.rangeClosed(1, stopped).forEach(cluster::kill);
+        IntStream.rangeClosed(1, stopped).forEach(cluster::restart);
+        cluster.run(4_000);
+
+        assertThat(cluster.at(1).effects).containsOnlyOnce(new ControlEffect.SettleActor(fate));
+    }
+
+    @Test
+    void a_node_without_other_members_skips_ahead() {
+        ControlCluster lone = new ControlCluster(1, 1);
+        lone.startAll();
+        lone.run(1_000);
+        Process restarted = lone.restart(1);
+        lone.run(100);
+
+        assertThat(restarted.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorFate.SKIP_AHEAD));
     }
 
     @Test
