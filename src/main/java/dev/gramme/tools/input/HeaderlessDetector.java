@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the delimiter of a table whose columns are named by {@code --columns}, or else by their numbers. */
@@ -77,11 +78,34 @@ final class HeaderlessDetector {
         List<Shape> named = all.stream()
                 .filter(shape -> shape.width == options.columns().size())
                 .toList();
-        List<Shape> shapes = named.isEmpty() ? all : named;
+        List<Shape> shapes = all.stream()
+                .filter(shape ->
+                        named.isEmpty() || named.contains(shape) || rivals(shape, named.getFirst(), text, skipped))
+                .toList();
         if (shapes.size() > 1 && shapes.get(1).rows >= CsvLayoutDetector.MIN_RIVAL_SHARE * shapes.get(0).rows) {
             throw CsvLayoutDetector.ambiguous(name, shapes.get(0).delimiter, shapes.get(1).delimiter);
         }
         return shapes.isEmpty() ? new Shape(delimiters.charAt(0), 1, 0) : shapes.getFirst();
+    }
+
+    /**
+     * Whether {@code other} may be right although only {@code named} fits the number of names, which the user may have
+     * miscounted. Ordinary tables show one of these signs: a cell may hold a list, and a key may be a decimal.
+     */
+    private boolean rivals(Shape other, Shape named, Text text, long skipped) {
+        long inFirstCell = CsvLayoutDetector.rows(text, named.delimiter, options.quotes(), skipped).stream()
+                .filter(row -> row.cells().stream()
+                        .limit(1)
+                        .anyMatch(cell -> cell != null && cell.indexOf(other.delimiter) >= 0))
+                .count();
+        boolean comesFirst = 2 * inFirstCell > named.rows;
+        boolean isWider = other.width > named.width;
+        boolean isRarerInText = named.delimiter == ',';
+        boolean isSteadier = named.rows < CsvLayoutDetector.MIN_RIVAL_SHARE * other.rows;
+        return Stream.of(comesFirst, isWider, isRarerInText, isSteadier)
+                        .filter(sign -> sign)
+                        .count()
+                > 1;
     }
 
     /** Returns the most frequent width, and in a tie the greater one. */

@@ -84,6 +84,8 @@ class ImportWholeRowsTest {
         ,id\\n0,a                  | --key-field id                 | a={"":"0","id":"a"}
         1,2,                       | --key-field 1 --header 0       | 1={"1":"1","2":"2","3":""}
         2;1                        | --key-field 1 --sort-field 2 --header 0 | 2/1={"1":"2","2":"1"}
+        a;Lee, Ann, Jr             | --key-field id --columns id,n | a={"id":"a","n":"Lee, Ann, Jr"}
+        a,1,x;y                    | --key-field id --columns id,n,t | a={"id":"a","n":"1","t":"x;y"}
         a;1,5;x                    | --key-field id --columns id,n,t | a={"id":"a","n":"1,5","t":"x"}
         x,x\\na,1                  | --key-field id --columns id,n --header 1 | a={"id":"a","n":"1"}
         0,1\\na,b                  | --key-field 1                  | b={"0":"a","1":"b"}
@@ -121,6 +123,10 @@ class ImportWholeRowsTest {
         7,Ann                | --key-field 3 --header 0      | has no column '3', only 1, 2
         7;1,5                | --key-field 1 --header 0      | Use --delimiter
         Report,\\n7,Ann      | --key-field a --columns a,b   | above the table, use --header 1
+        1;Ann;12,50          | --key-field a --columns a,b   | Use --delimiter
+        12,50;Ann;1          | --key-field a --columns a,b   | Use --delimiter
+        1;red,green,blue     | --key-field a --columns a,b,c | Use --delimiter
+        1,Ann,red;green      | --key-field a --columns a,b   | Use --delimiter
         7,Ann,x              | --key-field a --columns a,b   | has a value in column 3
         7,Ann                | --key-field a --columns a,a   | a different name
         id,n,n\\na,1,2       | --key-field id                | two columns 'n'
