@@ -1,11 +1,11 @@
 package dev.gramme.cli.server;
 
 import dev.gramme.runtime.log.StartMessages;
+import dev.gramme.runtime.settings.ExistingData;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.Setting;
 import dev.gramme.runtime.settings.Settings;
-import dev.gramme.transport.HostAndPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -17,12 +17,13 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /**
  * Sets up {@code gramme server --dev} for {@link ServerCommand}: a single throwaway node for development and tests. It
- * supplies the defaults of such a node, refuses settings that would expose it to other machines, and deletes its
+ * supplies the defaults of such a node, refuses settings that would connect it to other nodes, and deletes its
  * temporary data directory when it stops.
  */
 final class DevelopmentNode {
@@ -35,26 +36,32 @@ final class DevelopmentNode {
             Map.entry(Settings.HTTP, Settings.HTTP.preset()),
             Map.entry(Settings.BRIDGE, "127.0.0.1:0"),
             Map.entry(Settings.DATA, temporary.toString()),
-            Map.entry(Settings.PARTITIONS, "8"),
             Map.entry(Settings.REPLICAS, "1"),
             Map.entry(Settings.CAP_QUORUMS, "true"),
             Map.entry(Settings.DYNAMODB, "true"),
             Map.entry(Settings.ENCRYPTED_VOLUMES, "true"),
             Map.entry(Settings.SCHEDULED_BACKUPS, "true"),
+            Map.entry(Settings.TEST_TABLES, "true"),
             Map.entry(Settings.LENIENT_TABLES, "true"));
 
-    Optional<Given> defaultOf(Setting<?> setting) {
-        return Given.of(defaults.get(setting), "--dev");
+    /** @throws IllegalArgumentException if the node would not be alone */
+    NodeConfig config(Function<Setting<?>, Optional<Given>> given) {
+        Function<Setting<?>, Optional<Given>> withDefaults =
+                setting -> given.apply(setting).or(() -> Given.of(defaults.get(setting), "--dev"));
+        // In one partition, a Scan has the same order in every run.
+        String partitions = String.valueOf(
+                ExistingData.partitions(new NodeConfig(withDefaults)).orElse(1));
+        NodeConfig config = new NodeConfig(setting -> withDefaults
+                .apply(setting)
+                .or(() -> Given.of(setting.equals(Settings.PARTITIONS) ? partitions : null, "--dev")));
+        check(config);
+        return config;
     }
 
-    /** @throws IllegalArgumentException if other machines could reach the node, or if it would not be alone */
-    static void check(NodeConfig config) {
-        for (Setting<HostAndPort> address : List.of(Settings.HTTP, Settings.BRIDGE)) {
-            if (!config.isLoopback(address)) {
-                throw new IllegalArgumentException("With --dev the node listens only on loopback, but "
-                        + address.flag() + " is " + config.get(address) + ". For a single node that other machines"
-                        + " can reach, use --node-id NAME --replicas 1 instead of --dev");
-            }
+    private static void check(NodeConfig config) {
+        if (!config.isLoopback(Settings.BRIDGE)) {
+            throw new IllegalArgumentException("With --dev the node runs alone, so --bridge stays on loopback."
+                    + " Leave it out: clients on other machines need only --http");
         }
         for (Setting<?> others : List.of(Settings.MEMBERS, Settings.SEEDS)) {
             if (config.isGiven(others)) {

@@ -90,9 +90,10 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Option(
             names = "--dev",
-            description = "Run a single node for development and tests: one replica, DynamoDB's API, loopback only, and"
+            description = "Run a single node for development and tests: one replica, DynamoDB's API, and"
                     + " data that is deleted when it stops, unless you give --data. It prints its URL when it is ready;"
-                    + " --http 127.0.0.1:0 picks a free port. Only flags and the file of --config change its settings.")
+                    + " --http 127.0.0.1:0 picks a free port, and --http 0.0.0.0:8000 suits a container."
+                    + " Only flags and the file of --config change its settings.")
     private boolean isDevelopment;
 
     @Option(
@@ -122,7 +123,7 @@ public final class ServerCommand implements Callable<Integer> {
         try {
             settingsFile = readSettingsFile();
             settingsFile.check();
-            NodeConfig config = development == null ? config() : config(development);
+            NodeConfig config = development == null ? config() : development.config(this::given);
             if (printConfig) {
                 System.out.print(table(config));
                 return ExitStatus.OK;
@@ -159,12 +160,6 @@ public final class ServerCommand implements Callable<Integer> {
                         .warn("there is no setting for the variable " + name
                                 + ", so it has no effect. 'gramme help server' lists all settings"));
         return new NodeConfig(this::given);
-    }
-
-    private NodeConfig config(DevelopmentNode development) {
-        NodeConfig config = new NodeConfig(setting -> given(setting).or(() -> development.defaultOf(setting)));
-        DevelopmentNode.check(config);
-        return config;
     }
 
     private Optional<Given> given(Setting<?> setting) {

@@ -11,7 +11,6 @@ import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
-import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.protocol.query.StoredTable;
@@ -52,6 +51,7 @@ class TableOperations implements Operations {
     private final IndexBuilds builds;
     private final DeclaredFeatures declared;
     private final boolean isLenient;
+    private final boolean isForTests;
 
     TableOperations(
             Tables tables,
@@ -66,6 +66,7 @@ class TableOperations implements Operations {
         this.builds = builds;
         this.declared = declared;
         this.isLenient = config.get(Settings.LENIENT_TABLES);
+        this.isForTests = config.get(Settings.TEST_TABLES);
     }
 
     @Override
@@ -122,6 +123,9 @@ class TableOperations implements Operations {
                     TableRules.usedAttributes(description),
                     name);
         }
+        if (isForTests) {
+            definition.put(Table.SINGLE_SHARD, true);
+        }
         TableRules.checkDefinition(definition);
         StreamSettings.set(view, definition);
         TableParameters.refuseWhatIsNotThere(input);
@@ -173,14 +177,16 @@ class TableOperations implements Operations {
      * status CREATING for each global index that is still being built.
      */
     private Uni<ObjectNode> withBuilds(Call call, StoredTable stored, String status) {
-        String bucket = stored.bucket().bucket();
-        BucketPage.BucketSize size =
-                call.mayRead(stored.table().name(), null) ? sizes.of(bucket) : new BucketPage.BucketSize(bucket, 0, 0);
-        ObjectNode shown =
-                shown(stored.table(), status).put("ItemCount", size.keys()).put("TableSizeBytes", size.bytes());
+        ObjectNode shown = shown(stored.table(), status);
         showThroughput(shown);
         StreamSettings.show(stored, shown);
         Uni<?> all = Uni.createFrom().voidItem();
+        if (call.mayRead(stored.table().name(), null)) {
+            all = (isForTests
+                            ? sizes.current(stored.bucket())
+                            : Uni.createFrom().item(sizes.of(stored.bucket().bucket())))
+                    .invoke(size -> shown.put("ItemCount", size.keys()).put("TableSizeBytes", size.bytes()));
+        }
         for (JsonNode each : shown.path(Table.GLOBAL_INDEXES)) {
             showThroughput((ObjectNode) each);
             Index index = stored.inBucket(Objects.requireNonNull(stored.table().index(TableRules.nameOf(each))));

@@ -2,6 +2,7 @@ package dev.gramme.model.table;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.Bytes;
 import java.math.BigDecimal;
@@ -21,19 +22,23 @@ import org.jspecify.annotations.Nullable;
  * key, and the sort key names a record.
  *
  * @param definition an object with the {@code Table} as DescribeTable shows it, the {@code Tags} by their keys, and
- *     maybe the {@code TimeToLiveAttribute} and the id of the {@code LastChange}. Nobody changes it
+ *     maybe the {@code TimeToLiveAttribute}, {@code SingleShard} and the id of the {@code LastChange}. Nobody
+ *     changes it
  */
 public record Table(String name, KeySchema key, List<TableIndex> indexes, ObjectNode definition) {
     public static final String ALWAYS_WRITABLE = "gramme:always-writable";
     public static final String DESCRIPTION = "Table";
     public static final String TAGS = "Tags";
     public static final String STREAM = "StreamSpecification";
+    public static final String SINGLE_SHARD = "SingleShard";
     public static final String TIME_TO_LIVE = "TimeToLiveAttribute";
     public static final String GLOBAL_INDEXES = "GlobalSecondaryIndexes";
     public static final String LOCAL_INDEXES = "LocalSecondaryIndexes";
 
     /** The longest key that nodes allow by default. A longer partition key ends with its hash. */
     private static final int MAX_NAME_BYTES = 1_024;
+
+    private static final int USUAL_SHARDS = 4;
 
     public static Table of(ObjectNode definition) {
         JsonNode description = definition.path(DESCRIPTION);
@@ -70,6 +75,13 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
     /** The view type of the table's stream; empty if it has none. */
     public String streamView() {
         return definition.path(DESCRIPTION).path(STREAM).path("StreamViewType").asText();
+    }
+
+    /** The stream that the table's bucket needs; null if it has none. */
+    @Nullable
+    ChangeStream stream() {
+        int shards = definition.path(SINGLE_SHARD).asBoolean() ? 1 : USUAL_SHARDS;
+        return streamView().isEmpty() ? null : new ChangeStream(true, shards, 0);
     }
 
     /** Returns as much of the definition as the readers of the table's stream need. */

@@ -2,7 +2,6 @@ package dev.gramme.model.table;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
-import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
@@ -42,7 +41,6 @@ public final class TableBuckets {
 
     private static final int RADIX = 36;
     private static final int DIGITS = 6;
-    private static final ChangeStream STREAM = new ChangeStream(true, 4, 0);
 
     private static final String EMPTYING = "table-";
     private static final Pattern ID_OF_EMPTYING = Pattern.compile(EMPTYING + "[0-9a-f]+");
@@ -111,7 +109,7 @@ public final class TableBuckets {
                 .quorums(majority, majority)
                 .hasRecords(true)
                 .indexes(Indexes.of(indexes))
-                .stream(table.streamView().isEmpty() ? null : STREAM)
+                .stream(table.stream())
                 .table(new TableDefinition(StoredItems.bytes(table.definition()).text(), false))
                 .build();
     }

@@ -12,7 +12,8 @@ public enum ActorFate {
     RENEW;
 
     /**
-     * Returns how many counters the actor skips, or nothing if it must be replaced. No node mints a dot per microsecond.
+     * Returns how many counters the actor skips, or nothing if it must be replaced. No node mints a million dots
+     * per second.
      *
      * @param stoppedMicros from the shutdown to this start; negative if the clock has gone back
      */

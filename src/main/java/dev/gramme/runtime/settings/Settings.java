@@ -243,6 +243,12 @@ public final class Settings {
             "false",
             "Accept the AttributeDefinitions that DynamoDB Local accepts and AWS refuses, and log a warning.");
 
+    public static final Setting<Boolean> TEST_TABLES = declare(
+            "test-tables",
+            SettingType.SWITCH,
+            "false",
+            "On a single node for tests, give the streams of new tables one shard, and keep ItemCount current.");
+
     public static final Setting<Boolean> CAP_QUORUMS = declare(
             "cap-quorums",
             SettingType.SWITCH,

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
@@ -300,6 +301,16 @@ public final class DataDirectory implements AutoCloseable {
     /** Whether no node has ever started in this directory. */
     public static boolean isUnused(Path root) {
         return Files.notExists(root.resolve("identity")) && Files.notExists(root.resolve(IDENTITY_COPY));
+    }
+
+    /** Returns the number of partitions in a directory, if it has a readable identity. */
+    public static OptionalInt partitionsOf(Path root) {
+        try {
+            DirectoryIdentity found = readIdentity(root, newLogSecret());
+            return found == null ? OptionalInt.empty() : OptionalInt.of(found.partitions());
+        } catch (IOException | DataDirectoryException reportedWhenOpened) {
+            return OptionalInt.empty();
+        }
     }
 
     public Path root() {

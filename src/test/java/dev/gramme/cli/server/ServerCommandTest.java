@@ -66,7 +66,9 @@ class ServerCommandTest {
     void a_development_node_takes_flags_but_not_the_settings_of_the_machines_real_node() {
         System.setProperty("gramme.data", "/var/lib/gramme");
         try {
-            assertThat(print("--dev", "--partitions", "16").out())
+            assertThat(print("--dev", "--partitions", "16", "--http=0.0.0.0:8000")
+                            .out())
+                    .containsPattern("http +0.0.0.0:8000 +command line")
                     .containsPattern("data +\\S+gramme-dev-\\S+ +--dev")
                     .containsPattern("replicas +1 +--dev")
                     .containsPattern("partitions +16 +command line");
@@ -76,8 +78,8 @@ class ServerCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--http=0.0.0.0:0", "--bridge=[::]:0", "--seeds=127.0.0.1:1", "--members=dev=127.0.0.1:1"})
-    void a_development_node_stays_alone_and_on_loopback(String flag) {
+    @ValueSource(strings = {"--bridge=[::]:0", "--seeds=127.0.0.1:1", "--members=dev=127.0.0.1:1"})
+    void a_development_node_stays_alone(String flag) {
         Terminal.Run run = print("--dev", flag);
 
         assertThat(run.status()).isEqualTo(ExitStatus.USAGE);

@@ -88,6 +88,20 @@ class DockerDeployment {
     }
 
     @Test
+    void a_development_node_serves_dynamodb_on_its_published_port() {
+        try {
+            docker.run(Manual.DYNAMODB.command("docker run").replace("gramme:native", Artifacts.image("native")));
+
+            assertThat(docker.await("curl -fsS 127.0.0.1:8000 -d {} -H X-Amz-Target:DynamoDB_20120810.ListTables"
+                            + " -H Content-Type:application/x-amz-json-1.0"))
+                    .contains("TableNames");
+            docker.await("docker logs dynamodb 2>&1 | grep 'can read and change everything'");
+        } finally {
+            docker.run("docker rm --force --volumes dynamodb");
+        }
+    }
+
+    @Test
     void a_directory_of_another_user_is_refused_with_both_users() {
         String refusal = docker.run("docker run --rm --tmpfs /var/lib/gramme:mode=755,uid=7 -e GRAMME_NODE_ID=n1"
                 + " -e GRAMME_REPLICAS=1 " + Artifacts.image("native") + " || true");

@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 /** The commands on one page of the manual, so that the tests run what users read. */
 enum Manual {
     DEPLOYMENT("docs/operate/deployment.md"),
+    DYNAMODB("docs/develop/dynamodb.md"),
     KUBERNETES("docs/operate/kubernetes.md");
 
     private static final Pattern BLOCK = Pattern.compile("(?s)```console\n(.*?)```");

@@ -34,7 +34,7 @@
  * tell a later run that the old actor's counter has moved on. A new actor at every start would be simpler, but each
  * restart would lengthen the context of every key that is written afterwards.
  *
- * <p>A witness that has restarted may be on a snapshot itself. So the old actor is resumed only if some witness has kept
+ * <p>A witness that has restarted may be on a snapshot itself. So the old actor is resumed only if a witness has kept
  * running since this disk last saw it; otherwise it is renewed. A node that stops before the verdict renews it too,
  * because its next run would find such a witness. A node without other members advances its counter by the clock.
  */

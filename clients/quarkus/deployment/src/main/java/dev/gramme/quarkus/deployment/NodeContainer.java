@@ -8,7 +8,7 @@ import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
-/** A node in a container. It can't use {@code --dev}, because the container's loopback is unreachable from outside. */
+/** A node in a container. It does without {@code --dev}, which listens only on loopback in images before 0.8. */
 final class NodeContainer extends GenericContainer<NodeContainer> implements Startable {
     private static final int HTTP_PORT = 8080;
 
