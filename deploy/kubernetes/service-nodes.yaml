@@ -14,3 +14,9 @@ spec:
     - name: bridge
       port: 7800
       targetPort: bridge
+      appProtocol: tcp
+    # Clients that know the ring connect to single nodes.
+    - name: http
+      port: 8080
+      targetPort: http
+      appProtocol: https

@@ -11,3 +11,5 @@ spec:
     - name: http
       port: 8080
       targetPort: http
+      # A service mesh would take the name to mean plain HTTP.
+      appProtocol: https

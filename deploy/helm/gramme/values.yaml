@@ -74,7 +74,7 @@ service:
 terminationGracePeriodSeconds: 21600
 
 # Lets the nodes delete pods of this release that can't start and whose template you have corrected since. Without that,
-# the rollout waits until you delete them.
+# the rollout waits until you delete them. A pod whose node is running is never deleted.
 replaceStuckPods: true
 
 # If true, two pods never share a host, and a pod without a host of its own stays pending.

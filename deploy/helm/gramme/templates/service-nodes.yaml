@@ -13,3 +13,9 @@ spec:
     - name: bridge
       port: {{ .Values.ports.bridge }}
       targetPort: bridge
+      appProtocol: tcp
+    # Clients that know the ring connect to single nodes.
+    - name: http
+      port: {{ .Values.ports.http }}
+      targetPort: http
+      appProtocol: https

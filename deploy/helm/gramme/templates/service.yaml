@@ -19,3 +19,5 @@ spec:
     - name: http
       port: {{ .Values.ports.http }}
       targetPort: http
+      # A service mesh would take the name to mean plain HTTP.
+      appProtocol: https

@@ -34,14 +34,21 @@ interface KubernetesApi {
         return send("GET", path, "", timeout);
     }
 
-    /** @param body empty unless the response is a JSON object */
-    record Answer(int status, JsonObject body) {
+    /**
+     * @param body empty unless the response is a JSON object
+     * @param retryAfter the header of that name, or empty
+     */
+    record Answer(int status, JsonObject body, String retryAfter) {
         static Answer of(int status, String text) {
             try {
-                return new Answer(status, new JsonObject(text));
+                return new Answer(status, new JsonObject(text), "");
             } catch (DecodeException notJson) {
-                return new Answer(status, new JsonObject());
+                return new Answer(status, new JsonObject(), "");
             }
+        }
+
+        Answer withRetryAfter(String header) {
+            return new Answer(status, body, header);
         }
 
         @Nullable
@@ -79,7 +86,7 @@ interface KubernetesApi {
             try {
                 // A request's own timeout would not cover the body of the response.
                 HttpResponse<String> response = pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-                return Answer.of(response.statusCode(), response.body());
+                return Answer.of(response.statusCode(), response.body()).withRetryAfter(response.headers().firstValue("Retry-After").orElse(""));
             } catch (ExecutionException | TimeoutException e) {
                 if (e instanceof ExecutionException) {
                     dropClient();

@@ -38,7 +38,14 @@ final class StatefulSet implements SizeSource {
 
     private WantedSize sizeIn(KubernetesApi.Answer answer) {
         String status = "the API server answers " + answer.status();
-        if (answer.status() == 401 || answer.status() == 403) {
+        if (answer.status() == 429) {
+            return WantedSize.unreadable(status + ", because it is overloaded. The node will ask again");
+        }
+        if (answer.status() == 401) {
+            return WantedSize.denied(status + ": the pod's token has expired, or its service account was deleted."
+                    + " A terminating pod gets no new token, and needs none to leave. Recreate any other pod");
+        }
+        if (answer.status() == 403) {
             return WantedSize.denied(
                     status + ". Give the pod's service account a Role that may get statefulsets/scale of " + name);
         }

@@ -18,12 +18,15 @@ import org.jboss.logging.Logger;
  * <p>A rollout would never get to them. It replaces the highest pod and waits until that is ready, but that pod waits
  * for the others, to form the first ring or to join together with them.
  *
- * <p>Only a pod of the latest template acts, because it proves that this template starts.
+ * <p>Only a pod of the latest template acts, because it proves that this template starts. It never deletes a pod
+ * whose node is running: that one may be serving clients, and only seem absent because this node is cut off.
  */
 final class StuckPods {
     private static final Logger LOG = Logger.getLogger("gramme");
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final String REVISION = "/metadata/labels/controller-revision-hash";
+    private static final String CONTAINERS = "/status/containerStatuses/";
+    private static final String NODE_CONTAINER = "gramme";
 
     /** The reasons for which a container waits during an ordinary start. */
     private static final Set<String> STARTING = Set.of("", "ContainerCreating", "PodInitializing");
@@ -50,7 +53,7 @@ final class StuckPods {
             for (NodeId id : absent) {
                 Answer pod = get(id);
                 Optional<String> failure = whyItCannotStart(pod);
-                if (failure.isPresent()
+                if (failure.isPresent() && !mayRunNode(pod)
                         && !pod.text(REVISION).equals(latest)
                         && pod.at("/metadata/deletionTimestamp") == null) {
                     delete(id, pod, failure.get());
@@ -73,13 +76,26 @@ final class StuckPods {
         return answer.at(pointer) instanceof Number number ? number.longValue() : 0;
     }
 
+    /** If no container has the chart's name for the node, any of them could be the node. */
+    private static boolean mayRunNode(Answer pod) {
+        boolean isAnyRunning = false;
+        for (int i = 0; pod.at(CONTAINERS + i) != null; i++) {
+            boolean isRunning = pod.at(CONTAINERS + i + "/state/running") != null;
+            if (pod.text(CONTAINERS + i + "/name").equals(NODE_CONTAINER)) {
+                return isRunning;
+            }
+            isAnyRunning |= isRunning;
+        }
+        return isAnyRunning;
+    }
+
     private static Optional<String> whyItCannotStart(Answer pod) {
         for (int i = 0; pod.at("/status/conditions/" + i) != null; i++) {
             if (pod.text("/status/conditions/" + i + "/reason").equals("Unschedulable")) {
                 return Optional.of("Unschedulable");
             }
         }
-        for (String containers : List.of("/status/initContainerStatuses/", "/status/containerStatuses/")) {
+        for (String containers : List.of("/status/initContainerStatuses/", CONTAINERS)) {
             for (int i = 0; pod.at(containers + i) != null; i++) {
                 String reason = pod.text(containers + i + "/state/waiting/reason");
                 if (!STARTING.contains(reason)) {
@@ -99,13 +115,11 @@ final class StuckPods {
         return api.get(KubernetesApi.PODS + pod, TIMEOUT);
     }
 
-    /** The precondition spares a successor of the pod, which has the same name. */
+    /** The preconditions spare a pod that has started since it was read, and a successor with the same name. */
     private void delete(NodeId id, Answer pod, String failure) throws IOException, InterruptedException {
-        JsonObject options = JsonObject.of("preconditions", JsonObject.of("uid", pod.text("/metadata/uid")));
-        if (api.send("DELETE", KubernetesApi.PODS + id, options.encode(), TIMEOUT)
-                                .status()
-                        / 100
-                == 2) {
+        JsonObject unchanged = JsonObject.of("uid", pod.text("/metadata/uid"), "resourceVersion", pod.text("/metadata/resourceVersion"));
+        String options = JsonObject.of("preconditions", unchanged).encode();
+        if (api.send("DELETE", KubernetesApi.PODS + id, options, TIMEOUT).status() / 100 == 2) {
             LOG.infof("deleted the pod %s, which can't start (%s) and has an outdated template", id, failure);
         }
     }

@@ -41,8 +41,10 @@ class KubernetesFilesTest {
                         .with("name", "bridge")
                         .at("containerPort")
                         .text()));
-        assertService("service.yaml", "http", http);
-        assertService("service-nodes.yaml", "bridge", bridge);
+        assertService("service.yaml", "http", http, "https");
+ assertEquals(1, Deployment.manifest("service.yaml").at("spec", "ports").items().size());
+ assertService("service-nodes.yaml", "http", http, "https");
+        assertService("service-nodes.yaml", "bridge", bridge, "tcp");
 
         List<Node> rules =
                 Deployment.manifest("networkpolicy.yaml").at("spec", "ingress").items();
@@ -149,9 +151,9 @@ class KubernetesFilesTest {
                         "*.gramme-nodes.default.svc");
     }
 
-    private static void assertService(String file, String name, int port) throws IOException {
+    private static void assertService(String file, String name, int port, String protocol) throws IOException {
         Node ports = Deployment.manifest(file).at("spec", "ports");
-        assertEquals(1, ports.items().size());
+        assertEquals(protocol, ports.with("name", name).at("appProtocol").text());
         assertEquals(port, number(ports.with("name", name).at("port").text()));
         assertEquals(name, ports.with("name", name).at("targetPort").text());
     }

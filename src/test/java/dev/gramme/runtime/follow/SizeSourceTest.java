@@ -1,5 +1,6 @@
 package dev.gramme.runtime.follow;
 
+import dev.gramme.protocol.controlplane.follow.WantedSize;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,6 +46,18 @@ class SizeSourceTest {
         api.answer("scale", status, body);
 
         assertThat(new StatefulSet(api, SELF).read().pods()).isEqualTo(size);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"401, token has expired, true", "403, a Role, true", "429, overloaded, false"})
+    void a_refusal_names_its_own_cause(int status, String cause, boolean mayBeUninstall) throws Exception {
+        FakeApiServer api = new FakeApiServer();
+        api.answer("scale", status, "{}");
+
+        WantedSize size = new StatefulSet(api, SELF).read();
+
+        assertThat(size.failure()).contains(cause);
+        assertThat(size.isDenied()).isEqualTo(mayBeUninstall);
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.follow;
 
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
@@ -34,7 +35,7 @@ class StuckPodsTest {
     void an_outdated_pod_that_cannot_start_is_deleted_but_never_its_successor(String status) throws Exception {
         pod("gramme-0", "old", "", status);
 
-        assertThat(deletions()).containsExactly("DELETE gramme-0 {\"preconditions\":{\"uid\":\"of-gramme-0\"}}");
+        assertThat(deletions()).containsExactly("DELETE gramme-0 {\"preconditions\":{\"uid\":\"of-gramme-0\",\"resourceVersion\":\"7\"}}");
     }
 
     @ParameterizedTest
@@ -48,6 +49,18 @@ class StuckPodsTest {
         pod("gramme-0", "old", "", status);
 
         assertThat(deletions()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"gramme, logs, 0", "renamed, logs, 0", "logs, gramme, 1"})
+    void a_pod_with_a_sidecar_is_deleted_only_if_its_node_is_not_running(String running, String failing, int deleted)
+            throws Exception {
+        pod("gramme-0", "old", "", """
+                {'containerStatuses': [{'name': '%s', 'state': {'waiting': {'reason': 'CrashLoopBackOff'}}},
+                                       {'name': '%s', 'state': {'running': {}}}]}
+                """.formatted(failing, running));
+
+        assertThat(deletions()).hasSize(deleted);
     }
 
     @Test
@@ -102,7 +115,8 @@ class StuckPodsTest {
 
     private void pod(String name, String revision, String metadata, String status) {
         api.answer(name, 200, """
-                {'metadata': {'uid': 'of-%s', 'labels': {'controller-revision-hash': '%s'}%s}, 'status': %s}
+                {'metadata': {'uid': 'of-%s', 'resourceVersion': '7',
+                 'labels': {'controller-revision-hash': '%s'}%s}, 'status': %s}
                 """.formatted(name, revision, metadata, status));
     }
 }

@@ -237,10 +237,10 @@ final class ResizeRules {
         if (answer == null) {
             return Objection.of(node + " runs an older version. Upgrade it");
         }
-        if (situation.pods().contains(node) && answer.size() != situation.size()) {
+        if (situation.pods().contains(node) && !situation.agreesOnSize(node, answer)) {
             return Objection.of(node + " reads "
                     + (answer.size() == PodStatus.UNKNOWN_SIZE ? "no size" : "the size " + answer.size())
-                    + " instead of " + situation.size() + ". Check its --follow");
+                    + " instead of " + situation.size() + ". Check its log and its --follow");
         }
         if (situation.topology().settled().members().containsKey(node)) {
             return answer.isComplete() ? Optional.empty() : Objection.of(node + " is rebuilding its data");

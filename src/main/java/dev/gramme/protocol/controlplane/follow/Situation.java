@@ -47,6 +47,16 @@ record Situation(
         return cluster.topology();
     }
 
+    /**
+     * Whether a pod's answer supports this node's size. Kubernetes renews no token of a terminating pod, so a surplus
+     * one may never read the size again. It is enough that it already knows that it must leave.
+     */
+    boolean agreesOnSize(NodeId pod, PodStatus answer) {
+        return answer.size() == PodStatus.UNKNOWN_SIZE
+                ? answer.stage() == PodStatus.Stage.LEAVING && pods().isSurplus(pod, size)
+                : answer.size() == size;
+    }
+
     /** The smallest size that leaves the ring with N members, counting those that are no pods of this set. */
     int leastSize() {
         return Math.max(1, Math.min(dueReplicas(), topology().latest().replicas()) - membersOfOtherSets());

@@ -49,7 +49,7 @@ final class UnwantedJoins {
         members.keySet()
                 .removeIf(node -> !situation.pods().contains(node)
                         || !situation.topology().settled().members().containsKey(node));
-        if (members.values().stream().anyMatch(answer -> answer.size() != situation.size())) {
+        if (!members.entrySet().stream().allMatch(each -> situation.agreesOnSize(each.getKey(), each.getValue()))) {
             return new RingStep.Blocked("not all members read the size " + situation.size() + ". Check their --follow");
         }
         return !members.isEmpty() && members.firstKey().equals(situation.self())

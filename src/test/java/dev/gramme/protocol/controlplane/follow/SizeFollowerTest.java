@@ -87,6 +87,18 @@ class SizeFollowerTest implements SizeFollower.Out {
     }
 
     @Test
+    void only_a_surplus_pod_that_is_already_leaving_need_not_read_the_size() {
+        start(0, 5);
+        size = WantedSize.of(4);
+        answers(4, PodStatus.UNKNOWN_SIZE, Stage.WAITING, true);
+        assertThat(after(20).ring().toString()).contains("g-4 reads no size");
+        answers(4, PodStatus.UNKNOWN_SIZE, Stage.LEAVING, true);
+        assertThat(changes(after(1))).containsExactly("LEAVE g-4");
+        answers(3, PodStatus.UNKNOWN_SIZE, Stage.LEAVING, true);
+        assertThat(after(1).ring().toString()).contains("g-3 reads no size");
+    }
+
+    @Test
     void the_ring_stays_if_the_size_is_unreadable_zero_or_below_n() {
         start(0, 4);
         for (WantedSize each : List.of(WantedSize.unreadable("no file"), WantedSize.of(0), WantedSize.of(2))) {
