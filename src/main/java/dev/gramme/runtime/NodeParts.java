@@ -198,7 +198,8 @@ final class NodeParts {
                 environment,
                 openAccess,
                 plainTraffic,
-                vitals);
+                vitals,
+                loadMeters);
     }
 
     /** The keys that the last run has saved, and those that the operator has put on this machine. */

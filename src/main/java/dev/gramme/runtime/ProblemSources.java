@@ -7,7 +7,9 @@ import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.NodeProblem;
 import dev.gramme.runtime.doctor.Rule;
 import dev.gramme.runtime.follow.FollowLoop;
+import dev.gramme.runtime.log.QueuedLogs;
 import dev.gramme.runtime.loops.ControlLoop;
+import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
@@ -35,6 +37,7 @@ final class ProblemSources {
     private final OpenAccess openAccess;
     private final PlainTraffic plainTraffic;
     private final VitalsWatch vitals;
+    private final LoadMeters meters;
 
     ProblemSources(
             ControlLoop control,
@@ -47,7 +50,8 @@ final class ProblemSources {
             NodeEnvironment environment,
             OpenAccess openAccess,
             PlainTraffic plainTraffic,
-            VitalsWatch vitals) {
+            VitalsWatch vitals,
+            LoadMeters meters) {
         this.control = control;
         this.storage = storage;
         this.antiEntropy = antiEntropy;
@@ -59,6 +63,7 @@ final class ProblemSources {
         this.openAccess = openAccess;
         this.plainTraffic = plainTraffic;
         this.vitals = vitals;
+        this.meters = meters;
     }
 
     /**
@@ -93,6 +98,7 @@ final class ProblemSources {
         if (environment.accessKeys() == null) {
             problems.add(Rule.NODE_PROBLEM.problem(NodeHealth.ASKING_FOR_KEYS));
         }
+        QueuedLogs.problem(meters).map(Rule.LOG_STALLED::problem).ifPresent(problems::add);
         openAccess.warning().map(Rule.UNSECURED::problem).ifPresent(problems::add);
         plainTraffic.warning().map(Rule.UNSECURED::problem).ifPresent(problems::add);
         if (cluster.ring().topology().settled().version() == 0) {

@@ -13,6 +13,8 @@ import io.quarkus.arc.Unremovable;
 import io.quarkus.opentelemetry.runtime.exporter.otlp.sender.VertxHttpSender;
 import io.quarkus.opentelemetry.runtime.exporter.otlp.tracing.VertxHttpSpanExporter;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.PemTrustOptions;
 import jakarta.enterprise.inject.Produces;
@@ -56,13 +58,11 @@ final class OtlpExport {
     @Produces
     @Singleton
     @Unremovable
-    SpanExporter exporter(Vertx vertx) {
-        return settings.get(Settings.OTLP_ENDPOINT)
-                .map(endpoint -> exporterTo(endpoint, vertx))
-                .orElseGet(SpanExporter::composite);
+    SpanExporter exporter() {
+        return settings.get(Settings.OTLP_ENDPOINT).map(this::exporterTo).orElseGet(SpanExporter::composite);
     }
 
-    private SpanExporter exporterTo(URI endpoint, Vertx vertx) {
+    private SpanExporter exporterTo(URI endpoint) {
         warnOfIgnoredSettings();
         VertxHttpSender sender = new VertxHttpSender(
                 endpoint,
@@ -72,13 +72,23 @@ final class OtlpExport {
                 ExporterSettings.headers(list("headers"), System.getenv()),
                 "application/x-protobuf",
                 options -> configureTls(options, endpoint),
-                vertx);
+                ownEventLoop());
         return new VertxHttpSpanExporter(new HttpExporter<>(
                 ComponentId.generateLazy(StandardComponentId.ExporterType.OTLP_HTTP_SPAN_EXPORTER),
                 sender,
                 MeterProvider::noop,
                 InternalTelemetryVersion.LATEST,
                 endpoint.toASCIIString()));
+    }
+
+    /** The sender resolves the collector's name on its event loop, which would stall requests whenever DNS does. */
+    private static Vertx ownEventLoop() {
+        return Vertx.vertx(new VertxOptions()
+                .setEventLoopPoolSize(1)
+                .setUseDaemonThread(true)
+                .setMaxEventLoopExecuteTime(Long.MAX_VALUE)
+                .setFileSystemOptions(
+                        new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
     }
 
     private static void warnOfIgnoredSettings() {

@@ -59,6 +59,7 @@ public enum Rule {
     RING_CHANGE_BLOCKED(Level.WARNING, RingRules::changeBlocked),
     SCALING_BLOCKED(Level.WARNING, new ReportedProblems("Scaling or stopping has to wait on %s")),
     UNSECURED(Level.WARNING, new ReportedProblems("Access keys or TLS are missing on %s")),
+    LOG_STALLED(Level.WARNING, new ReportedProblems("Log output is stalled on %s")),
     NODE_PROBLEM(Level.WARNING, ReportedProblems::others),
     RESTARTING(Level.INFO, AbsenceRules::restarting),
     REBUILDING(Level.INFO, DiskRules::rebuilding),

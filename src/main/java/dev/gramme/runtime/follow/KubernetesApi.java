@@ -86,7 +86,9 @@ interface KubernetesApi {
             try {
                 // A request's own timeout would not cover the body of the response.
                 HttpResponse<String> response = pending.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-                return Answer.of(response.statusCode(), response.body()).withRetryAfter(response.headers().firstValue("Retry-After").orElse(""));
+                return Answer.of(response.statusCode(), response.body())
+                        .withRetryAfter(
+                                response.headers().firstValue("Retry-After").orElse(""));
             } catch (ExecutionException | TimeoutException e) {
                 if (e instanceof ExecutionException) {
                     dropClient();

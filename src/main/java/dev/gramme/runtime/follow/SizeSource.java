@@ -52,6 +52,7 @@ public interface SizeSource {
         }
         URI apiServer = URI.create("https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
         Path account = Path.of("/var/run/secrets/kubernetes.io/serviceaccount");
-        return new StatefulSet(new BackingOffApi(new KubernetesApi.OverHttps(apiServer, account), System::nanoTime), self);
+        return new StatefulSet(
+                new BackingOffApi(new KubernetesApi.OverHttps(apiServer, account), System::nanoTime), self);
     }
 }

@@ -53,7 +53,8 @@ final class StuckPods {
             for (NodeId id : absent) {
                 Answer pod = get(id);
                 Optional<String> failure = whyItCannotStart(pod);
-                if (failure.isPresent() && !mayRunNode(pod)
+                if (failure.isPresent()
+                        && !mayRunNode(pod)
                         && !pod.text(REVISION).equals(latest)
                         && pod.at("/metadata/deletionTimestamp") == null) {
                     delete(id, pod, failure.get());
@@ -117,7 +118,8 @@ final class StuckPods {
 
     /** The preconditions spare a pod that has started since it was read, and a successor with the same name. */
     private void delete(NodeId id, Answer pod, String failure) throws IOException, InterruptedException {
-        JsonObject unchanged = JsonObject.of("uid", pod.text("/metadata/uid"), "resourceVersion", pod.text("/metadata/resourceVersion"));
+        JsonObject unchanged = JsonObject.of(
+                "uid", pod.text("/metadata/uid"), "resourceVersion", pod.text("/metadata/resourceVersion"));
         String options = JsonObject.of("preconditions", unchanged).encode();
         if (api.send("DELETE", KubernetesApi.PODS + id, options, TIMEOUT).status() / 100 == 2) {
             LOG.infof("deleted the pod %s, which can't start (%s) and has an outdated template", id, failure);

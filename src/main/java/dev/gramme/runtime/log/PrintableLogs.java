@@ -1,9 +1,6 @@
 package dev.gramme.runtime.log;
 
 import dev.gramme.model.text.Printable;
-import io.vertx.ext.web.Router;
-import jakarta.enterprise.event.Observes;
-import jakarta.inject.Singleton;
 import java.util.Collections;
 import java.util.logging.Formatter;
 import java.util.logging.Handler;
@@ -17,12 +14,8 @@ import org.jboss.logmanager.formatters.JsonFormatter;
  * Escapes control characters in messages and exceptions, so that text from outside can't forge a log line.
  * The log's own format and the lines of stack traces stay as they are.
  */
-@Singleton
 final class PrintableLogs {
-    /** Observes the HTTP router only for its timing: Quarkus announces it before the node listens at any port. */
-    void escape(@Observes Router router) {
-        install(LogContext.getLogContext());
-    }
+    private PrintableLogs() {}
 
     /** Makes all current handlers escape what they write: consoles, files, and those of single categories. */
     static void install(LogContext logs) {

@@ -17,19 +17,20 @@ public final class StartMessages {
     }
 
     public void info(String message) {
-        System.out.println(line("INFO", "", message));
+        System.out.print(line("INFO", "", message));
     }
 
     public void warn(String message) {
-        System.err.println(line("WARN", "gramme: warning: ", message));
+        System.err.print(line("WARN", "gramme: warning: ", message));
     }
 
     public void error(String message) {
-        System.err.println(line("ERROR", "gramme: ", message));
+        System.err.print(line("ERROR", "gramme: ", message));
     }
 
+    /** Includes the line end, because a log entry could come between two writes. */
     private String line(String level, String prefix, String message) {
-        return switch (style) {
+        String text = switch (style) {
             case TEXT -> prefix + message;
             case JSON ->
                 JsonNodeFactory.instance
@@ -40,5 +41,6 @@ public final class StartMessages {
                         .put("message", message)
                         .toString();
         };
+        return text + System.lineSeparator();
     }
 }

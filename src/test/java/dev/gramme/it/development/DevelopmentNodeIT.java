@@ -42,6 +42,7 @@ class DevelopmentNodeIT {
             node.terminate();
 
             assertThat(node.temporaryFiles()).isDirectoryNotContaining("glob:**/gramme-dev-*");
+            assertThat(node.log()).as("its last line").contains(" stopped in ");
             assertThat(node.log()).doesNotContain("writes will fail", " ERROR ");
         }
     }

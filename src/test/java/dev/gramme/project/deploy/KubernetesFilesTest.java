@@ -42,8 +42,10 @@ class KubernetesFilesTest {
                         .at("containerPort")
                         .text()));
         assertService("service.yaml", "http", http, "https");
- assertEquals(1, Deployment.manifest("service.yaml").at("spec", "ports").items().size());
- assertService("service-nodes.yaml", "http", http, "https");
+        assertEquals(
+                1,
+                Deployment.manifest("service.yaml").at("spec", "ports").items().size());
+        assertService("service-nodes.yaml", "http", http, "https");
         assertService("service-nodes.yaml", "bridge", bridge, "tcp");
 
         List<Node> rules =

@@ -150,6 +150,7 @@ class RulesTest {
                     DUPLICATE_ID,
                     DISK_ROLLED_BACK,
                     STRAY_WRITES,
+                    LOG_STALLED,
                     MIXED_SETTINGS,
                     CERTIFICATE_EXPIRING,
                     WRONG_CLOCK,

@@ -1,10 +1,10 @@
 package dev.gramme.runtime.follow;
 
-import dev.gramme.protocol.controlplane.follow.WantedSize;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.follow.WantedSize;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.gramme.runtime.follow;
 
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
@@ -8,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pod gramme-2 does not see gramme-0 during a rollout from the template "old" to "new". */
@@ -35,7 +35,9 @@ class StuckPodsTest {
     void an_outdated_pod_that_cannot_start_is_deleted_but_never_its_successor(String status) throws Exception {
         pod("gramme-0", "old", "", status);
 
-        assertThat(deletions()).containsExactly("DELETE gramme-0 {\"preconditions\":{\"uid\":\"of-gramme-0\",\"resourceVersion\":\"7\"}}");
+        assertThat(deletions())
+                .containsExactly(
+                        "DELETE gramme-0 {\"preconditions\":{\"uid\":\"of-gramme-0\",\"resourceVersion\":\"7\"}}");
     }
 
     @ParameterizedTest
