@@ -28,7 +28,8 @@ jobs:
       - uses: actions/checkout@v5
       - uses: graalvm/setup-graalvm@v1
         with:
-          distribution: graalvm-community
+          # The executable contains this JDK, and GraalVM Community 25.0 gets no more security updates.
+          distribution: mandrel
           java-version: 25
           set-java-home: false
       - uses: actions/setup-java@v5
@@ -36,6 +37,8 @@ jobs:
           distribution: temurin
           java-version: 25
       - uses: azure/setup-helm@v4
+        with:
+          version: v4.2.0
       - uses: actions/setup-node@v4
         with:
           node-version: 22

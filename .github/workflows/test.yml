@@ -38,6 +38,28 @@ jobs:
       # With CI set, tests fail without the optional tools that only .ci/run installs.
       - run: env -u CI ./gramme test
 
+  native:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: graalvm/setup-graalvm@v1
+        with:
+          distribution: mandrel
+          java-version: 25
+          set-java-home: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      # The same optimised build as in a release.
+      - run: env -u CI ./gramme test --native -Dit.test=SmokeIT,NativeGcIT,TlsIT
+
   deployment:
     runs-on: ubuntu-24.04
     timeout-minutes: 75
@@ -51,7 +73,7 @@ jobs:
       - uses: actions/checkout@v5
       - uses: graalvm/setup-graalvm@v1
         with:
-          distribution: graalvm-community
+          distribution: mandrel
           java-version: 25
           set-java-home: false
       - uses: actions/setup-java@v5
@@ -60,9 +82,15 @@ jobs:
           java-version: 25
           cache: maven
       - uses: azure/setup-helm@v4
+        with:
+          version: v4.2.0
       - uses: helm/kind-action@v1
         with:
           cluster_name: gramme
+          version: v0.31.0
+          # Kubernetes 1.35.0 does not recreate a pod after its image is corrected, which ChartDeployment expects.
+          node_image: kindest/node:v1.34.3
+          kubectl_version: v1.34.3
       - run: ./gramme native -Dnative.optimisation=-Ob
       - name: Start three Debian machines
         run: |

@@ -12,7 +12,7 @@ ensure_native() {
   if [ ! -x "${GRAALVM_HOME-}/bin/native-image" ] && ! command -v native-image >/dev/null 2>&1; then
     case "$*" in
       *container-build*) ;;
-      *) fail "found no native-image. Install GraalVM or Mandrel for JDK 21 or 25, and set GRAALVM_HOME to its directory." ;;
+      *) fail "found no native-image. Install GraalVM or Mandrel 25.0, and set GRAALVM_HOME to its directory." ;;
     esac
   fi
   # The released versions, which the upgrade tests start, take their libraries from the JVM build.

@@ -18,6 +18,7 @@ import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.NodeFacts;
 import dev.gramme.runtime.follow.FollowLoop;
 import dev.gramme.runtime.follow.PodObserver;
+import dev.gramme.runtime.graal.NativePatches;
 import dev.gramme.runtime.loops.BulkDeleteLoop;
 import dev.gramme.runtime.loops.ChangesLoop;
 import dev.gramme.runtime.loops.ControlLoop;
@@ -286,6 +287,7 @@ final class NodeParts {
         new StorageMetrics(storage, antiEntropy, metrics).register();
         DiskMetrics.register(metrics, storageWatch::space, storage.fsyncTimes());
         ProcessMetrics.register(metrics, settings.self(), ServerSettings.version());
+        NativePatches.report(metrics);
         new BridgeMetrics(peerBridge.transport().counts(), metrics).register();
         plainTraffic.register(metrics);
         environment.clock().register(metrics);

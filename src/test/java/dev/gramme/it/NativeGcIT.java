@@ -10,14 +10,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the native executable's garbage collection policy by the kinds and sizes of its collections. */
+/** Exercises {@code NativeGcPolicy} and {@code NativeLargeArrays}, the patches of the native garbage collector. */
 @Tag("native-in-ci")
 class NativeGcIT {
     private static final int HEAP_MEGABYTES = 128;
+    private static final int LARGE_VALUES = 200;
     private static final Pattern LOG_LINE = Pattern.compile("(Full|Incremental) GC \\(Collect on allocation\\) (\\d+)");
 
     private record Pause(boolean isFull, int megabytesBefore) {}
@@ -35,6 +37,44 @@ class NativeGcIT {
         assertThat(pausesUnderWrites("--size=200000 --concurrency=24"))
                 .anyMatch(Pause::isFull)
                 .allMatch(pause -> pause.megabytesBefore() < HEAP_MEGABYTES);
+    }
+
+    @Test
+    void large_values_stay_intact_in_reused_memory_and_after_a_crash() throws Exception {
+        assumeTrue(Program.isNative(), "the JVM has no patches");
+        try (TestCluster cluster =
+                TestCluster.start(directory, 1, "--replicas=1", "--partitions=8", "-Xmx" + HEAP_MEGABYTES + "m")) {
+            TestNode node = cluster.node(1);
+            IntStream.range(0, LARGE_VALUES).parallel().forEach(number -> {
+                assertThat(node.put("/v1/kv/large/" + number, largeValue(number))
+                                .statusCode())
+                        .isEqualTo(204);
+                assertIntact(node, number);
+            });
+            String metrics = node.get("/q/metrics").body();
+            assertThat(metrics).containsPattern("patch=\"gc-policy\",?} 1").containsPattern("patch=\"crc\",?} 1");
+            boolean reusesArrays = Pattern.compile("patch=\"large-arrays\",?} 1")
+                    .matcher(metrics)
+                    .find();
+            assertThat(node.metric("gramme_native_arrays_reused_total") > 0).isEqualTo(reusesArrays);
+
+            // Recovery verifies the checksums, which NativeCrc patches.
+            node.kill9();
+            node.start().awaitReady();
+            IntStream.range(0, LARGE_VALUES).forEach(number -> assertIntact(node, number));
+            assumeTrue(reusesArrays, "NativePatches does not allow large-arrays with this GraalVM");
+        }
+    }
+
+    /** The sizes differ, but many share a size of chunk. */
+    private static String largeValue(int number) {
+        return "%05d".formatted(number).repeat(27_000 + number * 7_919 % 20_000);
+    }
+
+    private static void assertIntact(TestNode node, int number) {
+        assertThat(node.get("/v1/kv/large/" + number).body().equals(largeValue(number)))
+                .as("value %d", number)
+                .isTrue();
     }
 
     /** Writes until the node has collected 300 times, however fast the machine is. */

@@ -38,10 +38,14 @@ class StaticStateTest {
     @Test
     void no_static_initialiser_reads_what_differs_between_machines() {
         assertTrue(PROGRAM.size() > 100);
-        // This property says which instructions the executable was compiled for, so the build has to store it.
-        List<String> ofTheBuild =
-                List.of("dev.gramme.transport.BatchFormat asks java.lang.Boolean.getBoolean(java.lang.String)");
-        assertEquals(ofTheBuild, new StaticInitialisers(PROGRAM).askedOfTheMachine());
+        // These properties say which patches and instructions the executable has, so the build has to store them.
+        List<String> ofTheBuild = List.of(
+                "dev.gramme.runtime.graal.NativePatches asks java.lang.System.getProperty(java.lang.String, java.lang.String)",
+                "dev.gramme.transport.BatchFormat asks java.lang.Boolean.getBoolean(java.lang.String)");
+        assertEquals(
+                ofTheBuild,
+                new StaticInitialisers(PROGRAM)
+                        .askedOfTheMachine().stream().sorted().toList());
     }
 
     @Test

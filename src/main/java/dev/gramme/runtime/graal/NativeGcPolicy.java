@@ -24,10 +24,9 @@ final class NativeGcPolicy implements BooleanSupplier {
     /** A full collection follows a young one that leaves more than this. */
     private static long limitBytes;
 
-    /** Whether the build asks for this policy. */
     @Override
     public boolean getAsBoolean() {
-        return Boolean.getBoolean("native.short-pauses");
+        return NativePatches.isActive(NativePatches.GC_POLICY);
     }
 
     @TargetClass(className = PACKAGE + "ProportionateSpacesPolicy", onlyWith = NativeGcPolicy.class)

@@ -41,26 +41,9 @@ final class NativeLargeArrays implements BooleanSupplier {
 
     private static long maxBytes;
 
-    /**
-     * Whether this is a build with the collector that the patches were written for: the open one of GraalVM 25.0.
-     * Before you allow another, check that it does not take new unaligned chunks to be zeroed.
-     */
     @Override
     public boolean getAsBoolean() {
-        return new NativeGcPolicy().getAsBoolean()
-                && System.getProperty("org.graalvm.version", "").startsWith("25.0.")
-                && !System.getProperty("java.vendor.version", "").contains("Oracle")
-                && exists(PROVIDER)
-                && exists("com.oracle.svm.core.Uninterruptible");
-    }
-
-    private static boolean exists(String className) {
-        try {
-            Class.forName(className, /* initialize= */ false, NativeLargeArrays.class.getClassLoader());
-            return true;
-        } catch (ClassNotFoundException missing) {
-            return false;
-        }
+        return NativePatches.isActive(NativePatches.LARGE_ARRAYS);
     }
 
     /** Sets how much may stay after the running collection, and returns how much of that is used. */
@@ -100,6 +83,7 @@ final class NativeLargeArrays implements BooleanSupplier {
             if (SIZES[i] == size
                     && claimOf(STARTS[i], size).logicCompareAndSwapInt(0, 0, 1, LocationIdentity.ANY_LOCATION)) {
                 SIZES[i] = 0;
+                NativePatches.reusedArrays++;
                 return STARTS[i];
             }
         }
@@ -125,6 +109,13 @@ final class NativeLargeArrays implements BooleanSupplier {
     static final class Chunks {
         @Alias
         static native UnsignedWord unalignedChunkSize(Chunk chunk);
+
+        /** Makes GraalVM zero each new array. Otherwise a reused chunk would show the values of a dead one. */
+        @Substitute
+        @Uninterruptible(reason = REASON)
+        public static boolean areUnalignedChunksZeroed() {
+            return false;
+        }
 
         @Substitute
         @Uninterruptible(reason = REASON)

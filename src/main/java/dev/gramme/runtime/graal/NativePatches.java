@@ -1,0 +1,87 @@
+package dev.gramme.runtime.graal;
+
+import dev.gramme.runtime.metrics.NodeMetrics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jboss.logging.Logger;
+
+/**
+ * Decides during a native build which patches apply, and reports them at run time. The collector is patched only in
+ * the versions of GraalVM named here. CONTRIBUTING.md says how to add one.
+ */
+public final class NativePatches {
+    static final String GC_POLICY = "gc-policy";
+    static final String LARGE_ARRAYS = "large-arrays";
+    private static final List<String> ALL = List.of("crc", "tls-client", GC_POLICY, LARGE_ARRAYS);
+
+    /** The policy only chooses sizes, and a missing member fails the build, so it accepts later patch releases. */
+    private static final Pattern FOR_GC_POLICY = Pattern.compile("(23\\.1|25\\.0)\\.\\d.*");
+
+    /** This patch handles raw memory, so it accepts only releases whose sources were checked. */
+    private static final Pattern FOR_LARGE_ARRAYS = Pattern.compile("25\\.0\\.[24](\\D.*)?");
+
+    private static final Build BUILD = thisBuild();
+
+    /** Counted by {@link NativeLargeArrays} without a lock, so it may be slightly low. */
+    static long reusedArrays;
+
+    private record Build(String graalVm, List<String> patches) {}
+
+    private NativePatches() {}
+
+    private static Build thisBuild() {
+        if (property("org.graalvm.nativeimage.imagecode").isEmpty()) {
+            return new Build("", List.of());
+        }
+        String version = property("org.graalvm.version");
+        boolean isWanted = property("native.short-pauses").equals("true");
+        List<String> patches = supportedBy(isWanted ? version : "", property("java.vendor.version"));
+        if (isWanted && !patches.equals(ALL)) {
+            System.err.println("Warning: this GraalVM (" + version + ") gets only the patches " + patches + " of " + ALL
+                    + ", so Gramme will be slower. docs/operate/deployment.md names the supported versions.");
+        }
+        return new Build(version, patches);
+    }
+
+    private static String property(String name) {
+        return System.getProperty(name, "");
+    }
+
+    static List<String> supportedBy(String version, String vendor) {
+        List<String> patches = new ArrayList<>(ALL);
+        if (!FOR_GC_POLICY.matcher(version).matches()) {
+            patches.remove(GC_POLICY);
+        }
+        // Parts of Oracle GraalVM's collector are closed.
+        if (!FOR_LARGE_ARRAYS.matcher(version).matches() || vendor.contains("Oracle")) {
+            patches.remove(LARGE_ARRAYS);
+        }
+        return List.copyOf(patches);
+    }
+
+    static boolean isActive(String patch) {
+        return BUILD.patches.contains(patch);
+    }
+
+    public static void report(NodeMetrics metrics) {
+        for (String patch : ALL) {
+            metrics.gauge(
+                    "gramme.native.patch",
+                    "1 if this executable was built with the patch, else 0",
+                    () -> isActive(patch) ? 1 : 0,
+                    "patch",
+                    patch,
+                    "graalvm",
+                    BUILD.graalVm);
+        }
+        metrics.counter(
+                "gramme.native.arrays.reused", "Large arrays that got the memory of dead ones", () -> reusedArrays);
+        if (!BUILD.patches.isEmpty()) {
+            Logger.getLogger("gramme")
+                    .infof(
+                            "built with GraalVM %s for Java %s, and the patches %s",
+                            BUILD.graalVm, property("java.version"), BUILD.patches);
+        }
+    }
+}
