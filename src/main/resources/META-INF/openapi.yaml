@@ -1008,6 +1008,7 @@ paths:
       description: |
         The measures are `requestsPerSecond`, `errorsPerSecond`, `p50Millis`, `p99Millis`, `p999Millis`, `fsyncMillis`, `diskUsedPercent`,
         `writtenBytesPerSecond`, `hints`, `backgroundBytesPerSecond`, `repairedKeysPerSecond` and `repairsLeft`.
+        On Linux, nodes since 0.8 also measure `cpuPercent`, `cpuWaitPercent`, `memoryBytes` and `pausedPercent`.
       responses:
         "200":
           description: Each node's load, and the restarts, ring changes and warnings of the doctor.

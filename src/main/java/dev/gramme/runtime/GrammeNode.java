@@ -135,7 +135,8 @@ public class GrammeNode implements LocalNode {
                 started.accessKeys(),
                 loadMeters,
                 parts.reports,
-                () -> doctor.get().examine());
+                () -> doctor.get().examine(),
+                parts.vitals::latest);
         recorder.start();
         history = recorder;
     }

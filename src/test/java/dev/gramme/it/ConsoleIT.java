@@ -162,7 +162,7 @@ class ConsoleIT {
         assertThat(tab.text("#tile-requests small")).matches("[1-9].*");
         tab.click("#view-live");
         tab.see("#loads", "n3");
-        assertThat(tab.count(".charts canvas")).isEqualTo(12);
+        assertThat(tab.count(".charts canvas")).isEqualTo(16);
         assertThat(
                         tab.run(
                                 "const canvas = document.querySelector('#chart-requestsPerSecond canvas');"

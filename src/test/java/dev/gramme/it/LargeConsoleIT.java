@@ -82,6 +82,10 @@ class LargeConsoleIT {
         tab.click("#view-live");
         tab.see("#load-n50 td:nth-child(2)", "000");
         measure("the last hour", "", "live");
+        tab.see("#chart-p99Millis .legend", " others: ");
+        tab.see("#chart-memoryBytes .legend", "No value for 50 nodes");
+        tab.see("#events li:first-child", "n07 is down");
+        tab.see("#events li:nth-child(2)", "38 more like this on n07");
         measure("a plan", "/v1/cluster/status", "change");
 
         measure("buckets", "", "data");

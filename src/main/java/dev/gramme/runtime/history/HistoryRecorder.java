@@ -6,12 +6,15 @@ import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.NodeClock;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.metrics.LoadMeters;
+import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.transport.RateLimitedLog;
+import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /** Records the history on a thread of its own, which keeps running while the node's loops or pools are stuck. */
 public final class HistoryRecorder implements AutoCloseable {
@@ -29,14 +32,30 @@ public final class HistoryRecorder implements AutoCloseable {
     private long sampledStep;
 
     public HistoryRecorder(
-            LocalNode node, RingAdmin ring, NodeClock clock, LoadMeters meters, ClusterReports reports, Doctor doctor) {
+            LocalNode node,
+            RingAdmin ring,
+            NodeClock clock,
+            LoadMeters meters,
+            ClusterReports reports,
+            Doctor doctor,
+            Supplier<@Nullable Vitals> vitals) {
         roster = () -> Roster.of(node.id(), ring);
         hour = new LastHour(() -> clock.now().wallMillis() / 1_000);
-        sampler = new Sampler(meters, System.nanoTime());
+        ProcessSampler process = new ProcessSampler(Path.of("/proc/self"), () -> pausedShare(vitals.get()));
+        sampler = new Sampler(meters, process, System.nanoTime());
         exchange = new HistoryExchange(hour, reports, roster);
         changes = new ChangeEvents(hour, roster.get(), !node.isFirstRun());
         findings = new FindingEvents(hour, doctor);
         sampledStep = hour.nowSeconds() / SampleRing.STEP_SECONDS;
+    }
+
+    private static double pausedShare(@Nullable Vitals vitals) {
+        return vitals == null
+                ? 0
+                : vitals.delays().stream()
+                        .filter(delay -> delay.what().equals(Vitals.Delay.PAUSED))
+                        .mapToDouble(Vitals.Delay::share)
+                        .sum();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // A tick logs its own failure.

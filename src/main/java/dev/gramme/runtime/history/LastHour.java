@@ -23,7 +23,17 @@ final class LastHour {
     /** Anything further in the future comes from a wrong clock. */
     private static final int MAX_AHEAD_SECONDS = 60;
 
+    private static final int BRIEF_SECONDS = 120;
     private static final Pattern PERCENT = Pattern.compile("(\\d{1,3})%");
+
+    /** A full list gives up its events in this order. */
+    private enum Importance {
+        EXPIRED,
+        BRIEF_WARNING,
+        CHANGE,
+        WARNING,
+        CRITICAL
+    }
 
     private final LongSupplier clockSeconds;
     private final Map<String, SampleRing> rings = new TreeMap<>();
@@ -63,8 +73,29 @@ final class LastHour {
         }
         events.add(joined);
         if (events.size() > MAX_EVENTS) {
-            events.remove(Collections.min(events, Comparator.comparingLong(Event::untilSeconds)));
+            long now = nowSeconds();
+            events.remove(Collections.min(
+                    events,
+                    Comparator.comparing((Event each) -> importance(each, now))
+                            .thenComparingLong(Event::untilSeconds)));
         }
+    }
+
+    private static Importance importance(Event event, long nowSeconds) {
+        long ageSeconds = nowSeconds - event.untilSeconds();
+        if (ageSeconds >= SampleRing.KEPT_SECONDS) {
+            return Importance.EXPIRED;
+        }
+        if (event.level().equals("critical")) {
+            return Importance.CRITICAL;
+        }
+        if (isInstant(event)) {
+            return Importance.CHANGE;
+        }
+        boolean mayContinue = ageSeconds <= MAX_GAP_SECONDS;
+        return mayContinue || event.untilSeconds() - event.fromSeconds() >= BRIEF_SECONDS
+                ? Importance.WARNING
+                : Importance.BRIEF_WARNING;
     }
 
     private static boolean isInstant(Event event) {

@@ -19,12 +19,16 @@ final class SampleRing {
     private final long[] times = new long[SLOTS];
     private final double[][] values = new double[Measure.values().length][SLOTS];
 
+    /** A copy that has passed through an older member has 0 for newer measures, so the larger value counts. */
     void put(long seconds, ToDoubleFunction<Measure> sample) {
         int slot = Math.floorMod(seconds / STEP_SECONDS, SLOTS);
-        times[slot] = seconds - seconds % STEP_SECONDS;
+        long time = seconds - seconds % STEP_SECONDS;
+        boolean isRepeated = times[slot] == time;
+        times[slot] = time;
         int row = 0;
         for (Measure measure : Measure.values()) {
-            values[row++][slot] = sample.applyAsDouble(measure);
+            double[] line = values[row++];
+            line[slot] = Math.max(isRepeated ? line[slot] : 0, sample.applyAsDouble(measure));
         }
     }
 

@@ -15,6 +15,7 @@ final class Sampler {
     private static final MathContext DIGITS = new MathContext(4);
 
     private final LoadMeters meters;
+    private final ProcessSampler process;
     private Totals last;
 
     private record Totals(
@@ -24,8 +25,9 @@ final class Sampler {
             long fsyncs,
             double fsyncMillis) {}
 
-    Sampler(LoadMeters meters, long nowNanos) {
+    Sampler(LoadMeters meters, ProcessSampler process, long nowNanos) {
         this.meters = meters;
+        this.process = process;
         this.last = read(nowNanos);
     }
 
@@ -48,7 +50,7 @@ final class Sampler {
     Map<Measure, Double> sample(long nowNanos) {
         Totals now = read(nowNanos);
         double seconds = Math.max(1, nowNanos - last.nanos) / 1e9;
-        Map<Measure, Double> values = new EnumMap<>(Measure.class);
+        Map<Measure, Double> values = new EnumMap<>(process.sample(seconds));
         now.counters.forEach(
                 (measure, total) -> values.put(measure, (total - last.counters.getOrDefault(measure, 0L)) / seconds));
 

@@ -4,8 +4,12 @@ import { MEASURES } from './measures.js';
 
 /** The room above the lines, for the marks. */
 const TOP = 26;
+/** Each is an element that moves with the pointer, in every chart. */
+const MOST_CURSOR_POINTS = 20;
 const COLOURS = { critical: '#d9483b', warning: '#e3a72f', restart: '#8a93a3', ring: '#9a6ad0' };
 const GREY = '#7c8594';
+/** Labels have one decimal, so the library's steps of 0.25 would read 0.3, 0.5, 0.8. */
+const STEPS = Array.from({ length: 14 }, (_, power) => [1, 2, 5].map((digit) => (digit * 10 ** power) / 10)).flat();
 /** For latencies, where one timeout would flatten everything else. */
 const LOGARITHMIC = {
   distr: 3,
@@ -18,7 +22,7 @@ const DECADES = {
 };
 
 /**
- * @param state has the `timeline`, the nodes' `colours`, the `zoom`, and the `event` under the pointer
+ * @param state has the `timeline`, the nodes' `colours`, the `zoom`, and the `events` under the pointer
  * @param pointAt is told the index of the time under the pointer; null when it has left
  */
 export function chartIn(Plot, place, measure, state, pointAt) {
@@ -43,7 +47,7 @@ export function chartIn(Plot, place, measure, state, pointAt) {
 }
 
 function optionsOf(measure, state, pointAt) {
-  const { format, least = 4, steps } = MEASURES[measure];
+  const { format, least = 4, steps = STEPS } = MEASURES[measure];
   const isTime = measure.endsWith('Millis');
   const axis = {
     stroke: GREY,
@@ -62,7 +66,7 @@ function optionsOf(measure, state, pointAt) {
     cursor: {
       sync: { key: 'history', filters: { pub: (type) => type === 'mousemove' } },
       y: false,
-      points: { size: 6 },
+      points: state.timeline.ids.length > MOST_CURSOR_POINTS ? { show: false } : { size: 6 },
       drag: { setScale: false, dist: 5 },
     },
     scales: {
@@ -73,9 +77,9 @@ function optionsOf(measure, state, pointAt) {
       { ...axis, size: 24, space: 48, incrs: [60, 120, 300, 600, 900, 1800, 3600], values: (_, all) => all.map(clock) },
       {
         ...axis,
-        size: 56,
+        size: 60,
         space: 24,
-        ...(steps && { incrs: steps }),
+        incrs: steps,
         ...(isTime && DECADES),
         values: (_, all) => all.map(format),
       },
@@ -101,7 +105,7 @@ const lonePoints = ({ data }, series) =>
   data[series].flatMap((value, at, all) => (value !== null && (all[at - 1] ?? all[at + 1] ?? null) === null ? at : []));
 
 /** Draws a bar above the lines for each finding, and a labelled line for each restart and ring change. */
-function mark(plot, { timeline, event: pointed }) {
+function mark(plot, { timeline, events: pointed }) {
   const { ctx, bbox } = plot;
   const px = devicePixelRatio;
   const { min, max } = plot.scales.x;
@@ -115,7 +119,7 @@ function mark(plot, { timeline, event: pointed }) {
     const width = Math.max(3 * px, xOf(event.untilSeconds) - x);
     const colour = COLOURS[event.kind] ?? COLOURS[event.level];
     ctx.fillStyle = `${colour}55`;
-    if (event === pointed) ctx.fillRect(x - px, bbox.top, width, bbox.height);
+    if (pointed.includes(event)) ctx.fillRect(x - px, bbox.top, width, bbox.height);
     ctx.fillStyle = colour;
     if (event.level === 'critical') critical.rect(x, bbox.top, width, bbox.height);
     if (event.level !== 'info') {

@@ -2,7 +2,7 @@
 
 import { get } from '../api.js';
 import { coloursOf, swatch } from '../colours.js';
-import { list, time } from '../format.js';
+import { count, list, time } from '../format.js';
 import { html, loadPlot, nothing, render } from '../lib.js';
 import { nodes } from '../loads.js';
 import { chartIn } from './chart.js';
@@ -13,7 +13,7 @@ import { timelineOf } from './timeline.js';
 const REFRESH_MILLIS = 10_000;
 const LEAST_ZOOM_SECONDS = 60;
 const RANGES = { 5: '5 minutes', 15: '15 minutes', 60: 'hour' };
-/** With more nodes, a legend names those with the highest values. */
+/** With more nodes, a legend names those with the highest values, and sums up the rest. */
 const LEGEND_NODES = 6;
 
 /** Keeps its `element` up to date until the view ends. */
@@ -23,6 +23,8 @@ export class LastHour {
   timeline;
   /** The index of the time under the pointer. */
   pointed = null;
+  /** The events under the pointer. */
+  events = [];
   #charts = [];
   #look;
 
@@ -77,8 +79,8 @@ export class LastHour {
     this.changed();
   };
 
-  #pointEvent = (event) => {
-    this.event = event;
+  #pointEvent = (events) => {
+    this.events = events;
     this.#charts.forEach((chart) => chart.update());
   };
 
@@ -102,7 +104,7 @@ export class LastHour {
           <nav class="ranges" aria-label="Period">${Object.keys(RANGES).map(range)}</nav>
         </div>
         <div class="main-and-side">
-          <div class="charts ${this.measures.length > 4 ? 'many' : ''}">${this.measures.map(figure)}</div>
+          <div class="charts ${this.measures.length > 6 ? 'many' : ''}">${this.measures.map(figure)}</div>
           ${timeline ? eventList(timeline, pointed, this.#pointEvent) : nothing}
         </div>`,
       this.element,
@@ -117,12 +119,24 @@ export class LastHour {
 
   #legend(measure) {
     const all = this.timeline.ids.map((id) => ({ id, value: this.timeline.valueOf(id, measure, this.pointed) }));
-    if (all.length > LEGEND_NODES) all.sort((one, other) => other.value - one.value).splice(LEGEND_NODES / 2);
-    return all.map(
-      ({ id, value }) =>
-        html`<span @mouseenter=${() => this.focus(id)} @mouseleave=${() => this.focus(undefined)}>
-          ${swatch(this.colours.get(id))}${id} <b>${value === null ? '–' : MEASURES[measure].format(value)}</b>
-        </span>`,
-    );
+    const { format } = MEASURES[measure];
+    const entry = ({ id, value }) =>
+      html`<span @mouseenter=${() => this.focus(id)} @mouseleave=${() => this.focus(undefined)}>
+        ${swatch(this.colours.get(id))}${id} <b>${value === null ? '–' : format(value)}</b>
+      </span>`;
+    if (all.length <= LEGEND_NODES) return all.map(entry);
+
+    const ranked = all.filter(({ value }) => value !== null).sort((one, other) => other.value - one.value);
+    const rest = ranked.splice(LEGEND_NODES / 2);
+    const missing = all.filter(({ value }) => value === null);
+    const names = (some) => list(some.map(({ id }) => id));
+    const summary = (some, text) => html`<span class="summary" title=${names(some)}>${text}</span>`;
+    const range = () => [...new Set([rest.at(-1), rest[0]].map(({ value }) => format(value)))].join(' to ');
+    const absent = missing.length > LEGEND_NODES / 2 ? count(missing.length, 'node') : names(missing);
+    return [
+      ...ranked.map(entry),
+      rest.length ? summary(rest, `${count(rest.length, 'other')}: ${range()}`) : nothing,
+      missing.length ? summary(missing, `No value for ${absent}`) : nothing,
+    ];
   }
 }

@@ -2,12 +2,14 @@
 
 import { bytes, milliseconds, number } from '../format.js';
 
-const latency = (percent) => ({
-  title: `p${percent} latency`,
+const latency = (rank) => ({
+  title: `p${rank} latency`,
   format: milliseconds,
-  about: `${percent}% of the single-key and DynamoDB requests completed within this time.`,
+  about: `${rank}% of the single-key and DynamoDB requests completed within this time.`,
 });
 const BYTES = { format: bytes, least: 4096, steps: Array.from({ length: 40 }, (_, power) => 2 ** power) };
+const percent = (value) => `${number(value)}%`;
+const SHARE = { format: percent, least: 100, steps: [25, 50] };
 
 export const MEASURES = {
   requestsPerSecond: {
@@ -24,12 +26,24 @@ export const MEASURES = {
   p50Millis: latency(50),
   p99Millis: latency(99),
   p999Millis: latency(99.9),
+  cpuPercent: { title: 'CPU used', format: percent, least: 100, ofProcess: true, about: 'One core is 100%.' },
+  cpuWaitPercent: {
+    ...SHARE,
+    title: 'Waiting for CPU',
+    ofProcess: true,
+    about: 'The time for which the worst-hit thread was ready to run, but got no CPU. It makes links look slow too.',
+  },
+  memoryBytes: { ...BYTES, title: 'Memory', ofProcess: true, about: 'The resident size of the process.' },
+  pausedPercent: {
+    ...SHARE,
+    title: 'Paused',
+    ofProcess: true,
+    about: 'The time for which the whole process stood still: long garbage collections, CPU throttling or swapping.',
+  },
   fsyncMillis: { title: 'Disk latency', format: milliseconds, about: "The mean duration of the commit log's fsyncs." },
   diskUsedPercent: {
+    ...SHARE,
     title: 'Disk used',
-    format: (value) => `${number(value)}%`,
-    least: 100,
-    steps: [25, 50],
     about: 'Of the file system that holds the data directory.',
   },
   writtenBytesPerSecond: { ...BYTES, title: 'Disk writes per second' },

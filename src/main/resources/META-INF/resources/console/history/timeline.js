@@ -1,5 +1,7 @@
 // Puts the samples of all nodes on one time axis.
 
+import { MEASURES } from './measures.js';
+
 const LEAST_SECONDS = 300;
 
 /**
@@ -26,7 +28,10 @@ export function timelineOf({ nowSeconds: now, stepSeconds: step, nodes, events, 
    */
   const valueOf = (id, measure, index = null) => {
     const row = rows.get(id) ?? [];
-    const value = (index === null ? (row[times.length - 1] ?? row[times.length - 2]) : row[index])?.(measure) ?? null;
+    const read = index === null ? (row[times.length - 1] ?? row[times.length - 2]) : row[index];
+    // Older versions, and systems other than Linux, don't measure their process.
+    if (MEASURES[measure]?.ofProcess && !read?.('memoryBytes')) return null;
+    const value = read?.(measure) ?? null;
     return value === 0 && measure.endsWith('Millis') ? null : value;
   };
   const lineOf = (id, measure) => times.map((_, index) => valueOf(id, measure, index));

@@ -15,7 +15,7 @@ import { ring } from '../ring.js';
 
 const REFRESH_MILLIS = 2000;
 const UPKEEP_MILLIS = 15_000;
-const CHARTS = ['requestsPerSecond', 'errorsPerSecond', 'p99Millis', 'diskUsedPercent'];
+const CHARTS = ['requestsPerSecond', 'errorsPerSecond', 'p99Millis', 'diskUsedPercent', 'cpuWaitPercent', 'memoryBytes'];
 /** With more members, each gets one line. */
 const MANY = 12;
 

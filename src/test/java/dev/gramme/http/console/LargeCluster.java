@@ -210,8 +210,16 @@ public final class LargeCluster implements AutoCloseable {
                         .map(node -> new ClusterHistory.Samples(
                                 node, times, Map.of("requestsPerSecond", line, "p99Millis", line)))
                         .toList(),
-                List.of(),
+                LongStream.range(0, 40)
+                        .mapToObj(minute -> event(minute == 0, now - 3_000 + 60 * minute))
+                        .toList(),
                 List.of("n" + MEMBERS));
+    }
+
+    private static ClusterHistory.Event event(boolean isOutage, long from) {
+        String title = isOutage ? "n07 is down" : "n07 is slow";
+        return new ClusterHistory.Event(
+                title, title, isOutage ? "critical" : "warning", List.of("n07"), title, from, from + 20);
     }
 
     private static Stream<String> names(int members) {

@@ -233,6 +233,32 @@ class HistoryTest {
     }
 
     @Test
+    void brief_warnings_push_out_neither_an_outage_nor_a_long_warning() {
+        LastHour hour = new LastHour(() -> now);
+        Event outage = new Event("down", "down", "critical", List.of(), "", now - 20, now);
+        Event lasting = new Event("disk", "disk", "warning", List.of(), "", now - 600, now);
+        List.of(outage, lasting).forEach(hour::addEvent);
+        for (int i = 0; i < 2 * LastHour.MAX_EVENTS; i++) {
+            now++;
+            hour.addEvent(new Event("link " + i, "link", "warning", List.of(), "", now, now));
+        }
+        assertThat(hour.read(0, node -> true, List.of()).events())
+                .hasSize(LastHour.MAX_EVENTS)
+                .contains(outage, lasting);
+    }
+
+    @Test
+    void the_copy_of_an_older_member_erases_no_measure_that_it_lacks() {
+        LastHour hour = new LastHour(() -> now);
+        hour.addSample("n1", Map.of(Measure.CPU, 40.0));
+        var copy = new ClusterHistory.Samples("n1", List.of(now), Map.of("hints", List.of(0.0)));
+        hour.merge(new ClusterHistory(now, 10, List.of(copy), List.of(), List.of()));
+
+        assertThat(hour.read(0, node -> true, List.of()).nodes().getFirst().values())
+                .containsEntry("cpuPercent", List.of(40.0));
+    }
+
+    @Test
     void a_crash_loop_fills_no_more_than_the_bound() {
         start(2);
         for (int i = 0; i < LastHour.MAX_EVENTS + 5; i++) {

@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.prometheus.PrometheusConfig;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -29,7 +30,7 @@ class SamplerTest {
     @Test
     void a_sample_covers_the_requests_for_data_since_the_previous_one() {
         requests(1_000, "get", "ok", 5_000);
-        Sampler sampler = new Sampler(new LoadMeters(registry), 0);
+        Sampler sampler = new Sampler(new LoadMeters(registry), new ProcessSampler(Path.of("no-proc"), () -> 0), 0);
         requests(80, "get", "ok", 1);
         requests(20, "dynamodb", "failed", 150);
         requests(500, "cluster", "ok", 50);
