@@ -42,6 +42,19 @@ public record BackupOverview(
 
         long hints,
 
+        @Schema(description = "The same hints, counted by the node that they are for.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        @Nullable
+        Map<String, Long> hintsByOwner,
+
+        @Schema(description = "The members that the node finds down.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable
+        List<String> down,
+
+        @Schema(description = "The number of partitions of which half of the owners or more are down.")
+@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer partitionsWithoutMajority,
+
         @Schema(description = "The promised fence of each partition, if it is not 0.")
         Map<Integer, Long> stamps,
 

@@ -96,7 +96,22 @@ final class AgeCheck {
         return List.of();
     }
 
+    /** Whether the files would pass with the fence of their date, which a backup gets only if all members answer. */
+    private boolean failsOnlyForAbsentMembers(List<Integer> partitions) {
+        PurgeFence dated = PurgeFence.ofBackup(Instant.parse(manifest.content().began()).toEpochMilli());
+        return !manifest.content().unanswered().isEmpty()
+                && manifest.content().scope().equals(Manifest.CLUSTER_SCOPE)
+                && partitions.stream().allMatch(partition -> target.receivers().accepting(dated, partition, manifest.partitions()).isPresent());
+    }
+
     private String describeOutdated(List<Integer> partitions, boolean begun) {
+        if (isInPlace && failsOnlyForAbsentMembers(partitions)) {
+            String absent = String.join(", ", manifest.content().unanswered());
+            return "backup " + manifest.name() + " was made without " + absent + ", and cluster " + target.cluster()
+                    + " has purged tombstones since, or is about to. So " + (begun ? "nothing more" : "nothing")
+                    + " was restored.\nThe backup is recent enough otherwise: it can undo only deletes that no node but "
+                    + absent + " held at the time. To accept that, add --return-deleted";
+        }
         String since = isInPlace
                 ? "backup " + manifest.name() + " was made"
                 : "backups of cluster " + manifest.cluster() + " were first restored into it (" + firstRestore + ")";

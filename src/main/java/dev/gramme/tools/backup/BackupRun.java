@@ -403,7 +403,7 @@ public final class BackupRun {
                         warnings.add(node + " is left out, because " + reason + ". Run 'gramme doctor'"));
         if (!lacking.isEmpty()) {
             warnings.add(
-                    "records that exist only on " + String.join(", ", lacking) + " may be missing from this backup");
+                    "records that exist only on " + String.join(", ", lacking) + " may be missing from this backup, and so may deletes." + " Back up again when all members answer, because after the next purge, a restore of this one" + " into the same cluster needs --return-deleted");
         }
         BitSet missing = backup.missing(wanted);
         if (!missing.isEmpty()) {

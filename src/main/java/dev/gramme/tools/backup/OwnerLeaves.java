@@ -22,7 +22,7 @@ final class OwnerLeaves {
     OwnerLeaves(RestoreTarget target) {
         this.replicas = target.replicas();
         this.partitions = target.partitions();
-        for (RestClient node : target.eachNode()) {
+        for (RestClient node : target.members().each()) {
             try {
                 members.add(new BackupSource(node, new LongAdder()));
             } catch (RestClient.RequestFailedException away) {

@@ -107,14 +107,15 @@ public final class QuarantineMerge {
     }
 
     private void merge(RestorePlan plan) throws IOException, InterruptedException {
-        sendAll(plan, /* isCheck= */ false);
-        if (target.awaitHints(settings.giveUp(), line) instanceof String failure) {
-            throw new IOException(failure + ". Start all members, and run the same command again");
-        }
+        do {
+            keyCount = 0;
+            sendAll(plan, /* isCheck= */ false);
+        } while (!target.members().awaitHints(settings.giveUp(), line));
         if (target.receivers().canReadBack()) {
             sendAll(plan, /* isCheck= */ true);
         }
         line.end(Units.count(files.size(), "file") + " sent");
+        target.members().warnOfDead();
     }
 
     private void sendAll(RestorePlan plan, boolean isCheck) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package dev.gramme.tools.backup;
 
+import java.util.function.Supplier;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.RestoreResult;
 import dev.gramme.api.backup.RestoredKeys;
@@ -29,10 +30,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>Stop if the backup could bring back values whose tombstones the cluster has purged since, or restore only
  *       the lost partitions ({@link AgeCheck}).
  *   <li>Set the properties of the buckets, and send the states that an interrupted run has not sent yet.
- *   <li>Wait until all hints are delivered, so that every owner has the states.
+ *   <li>Wait until every running owner has the states ({@link RestoreMembers}).
  *   <li>Compare the owners' Merkle leaves with the backup's ({@link OwnerLeaves}). Read the states back where they
  *       differ, and report the keys that have kept another value ({@link KeptKeys}).
- *   <li>Start the change streams, and restore the access keys, which lets the applications in.
+ *   <li>Restore the access keys, which lets the applications in. Then start the change streams, which may be refused.
  * </ol>
  *
  * <p>The node that receives a state passes it on to its owners, usually as hints.
@@ -102,6 +103,7 @@ public final class RestoreRun {
     }
 
     public Outcome run() throws FailedException, IOException, InterruptedException {
+        target.members().requireMajorities();
         if (!plan.differences().isEmpty()) {
             throw new FailedException(describeDifferences());
         }
@@ -117,7 +119,7 @@ public final class RestoreRun {
         // Also null if this is the first restore, which the call then records.
         Instant firstRestore = isInPlace ? null : firstRestore(mark);
         AgeCheck age = new AgeCheck(settings, manifest, target, plan, isInPlace, firstRestore);
-        ParallelRestore writes = new ParallelRestore(
+        Supplier<ParallelRestore> writes = () -> new ParallelRestore(
                 backup,
                 target,
                 plan,
@@ -125,7 +127,7 @@ public final class RestoreRun {
                 kept,
                 settings.giveUp(),
                 file -> new RestoreOptions(age.fence(file), !isInPlace, /* isCheck= */ false));
-        PartitionChoice choice = age.choosePartitions(writes.outdated(), progress.files() > 0);
+        PartitionChoice choice = age.choosePartitions(writes.get().outdated(), progress.files() > 0);
         boolean leavesOutAccessKeys = accessKeys == null
                 && !isInPlace
                 && scope.part().isEmpty()
@@ -135,11 +137,10 @@ public final class RestoreRun {
         for (BucketProperties change : plan.changes()) {
             target.set(change, isCopy || contents.declares(change.bucket()), settings.giveUp());
         }
-        String failure = write(writes.limitTo(choice), progress);
-        if (failure == null) {
-            failure = readBack(choice, age);
-        }
-        if (failure != null) {
+        do {
+            write(writes.get().limitTo(choice), progress);
+        } while (!target.members().awaitHints(settings.giveUp(), line));
+        if (readBack(choice, age) instanceof String failure) {
             throw new FailedException(failure);
         }
         return finish(choice, accessKeys, mark, /* isFirst= */ firstRestore == null);
@@ -148,8 +149,9 @@ public final class RestoreRun {
     private Outcome finish(PartitionChoice choice, @Nullable String accessKeys, FirstRestoreMark mark, boolean isFirst)
             throws IOException, InterruptedException {
         List<Integer> onlyLost = choice instanceof PartitionChoice.OnlyLost lost ? lost.partitions() : List.of();
-        startStreams();
         RestoredKeys restoredKeys = accessKeys == null ? null : target.restoreAccessKeys(accessKeys, settings.giveUp());
+        startStreams();
+        target.members().warnOfDead();
         if (!isInPlace
                 && manifest.content().clusterId() != null
                 && onlyLost.isEmpty()
@@ -234,21 +236,15 @@ public final class RestoreRun {
         return manifest.cluster() + ", " + manifest.name() + ", " + scope.part() + " as " + newBucket;
     }
 
-    /** Sends the states, and waits until all their owners have them. Returns the error message, or null. */
-    private @Nullable String write(ParallelRestore writes, RestoreProgress progress)
-            throws IOException, InterruptedException {
+    private void write(ParallelRestore writes, RestoreProgress progress) throws FailedException, IOException, InterruptedException {
         String failure = writes.run(settings.concurrency(), () -> line.show(writes.progress()));
         line.end(writes.progress());
         if (failure != null) {
-            return failure + "\nRun the same command again";
+            throw new FailedException(failure + "\nRun the same command again");
         }
         // A hint may be the only copy of a state, and its node may lose its disk. So the next run sends all states
         // again, also if this one is killed while it waits.
         progress.forget();
-        failure = target.awaitHints(settings.giveUp(), line);
-        return failure == null
-                ? null
-                : failure + "\nStart all members, and run the same command again. It sends all records again";
     }
 
     /**

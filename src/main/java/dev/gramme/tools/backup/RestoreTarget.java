@@ -47,16 +47,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster into which a backup is restored. It tells the {@link RestorePlan} which buckets exist, and makes the
- * requests of the restore: it sets bucket properties, sends pages, and waits for hints to be delivered. Writes are
- * retried, and spread over the members that were up at the start ({@link Receivers}). Thread-safe.
+ * requests of the restore: it sets bucket properties and sends pages. Writes are retried, and spread over the members
+ * that are up ({@link RestoreMembers}). Thread-safe.
  *
  * <p>The node that receives a page passes the states on to their owners, usually as hints. A DynamoDB table is stored
  * in a bucket that has the table's definition among its properties.
  */
 public final class RestoreTarget implements RestorePlan.Target {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final long POLL_MILLIS = 200;
-    private static final long UNKNOWN = -1;
 
     /** @param error empty if the request has succeeded */
     record Answer(Bytes body, String error) {
@@ -71,37 +69,20 @@ public final class RestoreTarget implements RestorePlan.Target {
     private final RestClient nodes;
 
     private final BackupOverview overview;
-    /** A separate client for each of these members, for questions that all of them must answer. */
-    private final List<RestClient> eachNode = new ArrayList<>();
+    private final RestoreMembers members;
 
     /** The buckets with properties of their own, as they were at the start. {@link #set} does not update this. */
     private final SortedMap<String, BucketProperties> buckets;
 
-    private final Receivers receivers;
     /** Null if no member knows one. */
     private final @Nullable String clusterId;
 
-    private RestoreTarget(RestClient nodes, BackupOverview overview) {
+    private RestoreTarget(RestClient nodes, List<MemberAddress> up) {
         this.nodes = nodes;
-        this.overview = overview;
+        this.overview = nodes.get("/v1/backup", BackupOverview.class);
         this.buckets = properties(overview.buckets());
-        for (String url : nodes.urls()) {
-            eachNode.add(nodes.to(url));
-        }
-        Map<String, BackupOverview> answers = new LinkedHashMap<>();
-        for (RestClient node : eachNode) {
-            try {
-                answers.put(node.urls().getFirst(), overview(node));
-            } catch (RestClient.RequestFailedException away) {
-                // It gets no pages. The end of the restore waits for it.
-            }
-        }
-        if (answers.isEmpty()) {
-            throw new RestClient.RequestFailedException(
-                    "no member of the ring answers. Check the members with 'gramme cluster status'", false);
-        }
-        this.receivers = new Receivers(nodes, answers);
-        this.clusterId = answers.values().stream()
+        this.members = new RestoreMembers(nodes, up);
+        this.clusterId = members.atStart().answers().values().stream()
                 .flatMap(each -> Stream.ofNullable(each.clusterId()))
                 .findFirst()
                 .orElse(null);
@@ -113,20 +94,12 @@ public final class RestoreTarget implements RestorePlan.Target {
         if (!members.absent().isEmpty()) {
             System.err.println("gramme: " + RingMembers.describe(members.absent()));
         }
-        String[] urls = members.found().stream()
-                .filter(MemberAddress::isUp)
-                .map(MemberAddress::url)
-                .toArray(String[]::new);
-        if (urls.length == 0) {
+        List<MemberAddress> up = members.found().stream().filter(MemberAddress::isUp).toList();
+        if (up.isEmpty()) {
             throw new RestClient.RequestFailedException(
                     "no member of the ring is up. Check the members with 'gramme cluster status'", false);
         }
-        RestClient nodes = asked.to(urls);
-        return new RestoreTarget(nodes, overview(nodes));
-    }
-
-    private static BackupOverview overview(RestClient node) {
-        return node.get("/v1/backup", BackupOverview.class);
+        return new RestoreTarget(asked.to(up.stream().map(MemberAddress::url).toArray(String[]::new)), up);
     }
 
     String cluster() {
@@ -159,18 +132,18 @@ public final class RestoreTarget implements RestorePlan.Target {
     /** Returns the partitions of which all owners have lost data. Only their owners know that. */
     List<Integer> lostPartitions() {
         SortedSet<Integer> lost = new TreeSet<>();
-        for (RestClient node : eachNode) {
+        for (RestClient node : members.each()) {
             lost.addAll(node.get("/v1/cluster/losses", Losses.class).partitions());
         }
         return List.copyOf(lost);
     }
 
-    List<RestClient> eachNode() {
-        return eachNode;
+    RestoreMembers members() {
+ return members;
     }
 
     Receivers receivers() {
-        return receivers;
+        return members.receivers();
     }
 
     /** Returns the key in this cluster that records when it first received a backup of the cluster {@code source}. */
@@ -183,7 +156,7 @@ public final class RestoreTarget implements RestorePlan.Target {
      * restored strong key like any other, instead of agreeing on its value.
      */
     boolean mayMergeStrongKeys() {
-        return receivers.olderMembers() >= Math.min(replicas(), eachNode.size());
+        return receivers().olderMembers() >= Math.min(replicas(), members.each().size());
     }
 
     @Override
@@ -211,8 +184,8 @@ public final class RestoreTarget implements RestorePlan.Target {
     }
 
     @Override
-    public boolean hasValues(String bucket, boolean otherwise) {
-        return BucketProbe.mayHaveValues(bucket, nodes, otherwise);
+    public Optional<Boolean> hasValues(String bucket) {
+        return BucketProbe.hasValues(bucket, nodes);
     }
 
     /** Returns the properties by the names of their buckets. */
@@ -257,7 +230,7 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     RestoredKeys restoreAccessKeys(String base64, Duration giveUp) throws IOException, InterruptedException {
         Answer answer = sendWithRetries(
-                receivers.all(),
+                receivers().all(),
                 "PUT",
                 BackedUpSetup.KEYS_PATH,
                 "application/octet-stream",
@@ -271,7 +244,7 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     private void change(String bucket, BucketChange change, Duration giveUp) throws InterruptedException {
         String error = sendWithRetries(
-                        receivers.all(),
+                        receivers().all(),
                         "PUT",
                         RestPaths.bucketPath(bucket),
                         "application/json",
@@ -312,7 +285,7 @@ public final class RestoreTarget implements RestorePlan.Target {
      */
     Answer send(RestClient to, byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
         String path = "/v1/restore?stamp=" + (options.fence().equals(PurgeFence.HIGHEST) ? "any" : options.fence())
-                + (options.isForeign() && receivers.canReadBack() ? "&foreign=true" : "")
+                + (options.isForeign() && receivers().canReadBack() ? "&foreign=true" : "")
                 + (options.isCheck() ? "&check=true" : "");
         return sendWithRetries(to, "POST", path, "application/octet-stream", page, giveUp);
     }
@@ -335,54 +308,5 @@ public final class RestoreTarget implements RestorePlan.Target {
             }
             return new Answer(Bytes.EMPTY, String.valueOf(e.getMessage()));
         }
-    }
-
-    /**
-     * Waits until no node stores hints for others. Then all restored states have reached all their owners.
-     *
-     * @param giveUp how long to wait while the number of hints does not fall
-     * @return null, or a message if hints are still waiting or a member does not answer
-     */
-    @Nullable
-    String awaitHints(Duration giveUp, ProgressLine line) throws InterruptedException {
-        long fewest = Long.MAX_VALUE;
-        long sinceNanos = System.nanoTime();
-        while (true) {
-            long waiting = hints();
-            if (waiting == 0) {
-                return null;
-            }
-            if (waiting != UNKNOWN && waiting < fewest) {
-                fewest = waiting;
-                sinceNanos = System.nanoTime();
-            }
-            if (System.nanoTime() - sinceNanos > giveUp.toNanos()) {
-                if (waiting == UNKNOWN) {
-                    return "a member does not answer. It may hold restored records that other nodes have not received"
-                            + " yet";
-                }
-                return "all records are stored, but " + waiting
-                        + " hints are still waiting for nodes that can't take them now. The hints are delivered when"
-                        + " those nodes are back";
-            }
-            line.show("all records are stored; "
-                    + (waiting == UNKNOWN
-                            ? "waiting for a member to answer"
-                            : Units.count(waiting, "hint") + " left to deliver"));
-            Thread.sleep(POLL_MILLIS);
-        }
-    }
-
-    /** Counts the hints of all nodes; {@link #UNKNOWN} if one does not answer, because it may be restarting. */
-    private long hints() {
-        long waiting = 0;
-        for (RestClient node : eachNode) {
-            try {
-                waiting += overview(node).hints();
-            } catch (RestClient.RequestFailedException away) {
-                return UNKNOWN;
-            }
-        }
-        return waiting;
     }
 }

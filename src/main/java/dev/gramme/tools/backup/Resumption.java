@@ -32,6 +32,8 @@ final class Resumption {
     RestoreProgress loadProgress(RestoreTarget target, RestoreScope scope) throws IOException {
         // The plan's detours are the buckets that it renames or skips. If they differ, all files must be sent again.
         String destination = target.identity() + scope.part() + (plan.detours().isEmpty() ? "" : plan.detours());
+        // A member that has died since may have the only copy of what was sent.
+        destination += String.join(",", target.members().atStart().dead());
         RestoreProgress progress =
                 new RestoreProgress(backup.workDirectory(), manifest, destination, target.ringVersion());
         if (progress.files() > 0 && !hasEarlierKeys(progress)) {

@@ -1,5 +1,6 @@
 package dev.gramme.tools.rest;
 
+import java.util.Optional;
 import dev.gramme.api.KeyList;
 import dev.gramme.model.ring.FullName;
 import java.net.http.HttpResponse;
@@ -33,12 +34,12 @@ public final class BucketProbe {
         return path == null;
     }
 
-    /** @param otherwise the result if the bucket can't be listed, as with an access key that is limited to a prefix */
-    public static boolean mayHaveValues(String bucket, RestClient restClient, boolean otherwise) {
+    /** Empty if the bucket can't be listed, as with an access key that is limited to a prefix. */
+    public static Optional<Boolean> hasValues(String bucket, RestClient restClient) {
         try {
-            return !isEmpty(bucket, restClient);
+            return Optional.of(!isEmpty(bucket, restClient));
         } catch (RestClient.RequestFailedException mayNotList) {
-            return otherwise;
+            return Optional.empty();
         }
     }
 

@@ -450,6 +450,18 @@ class BackupAgeTest {
     }
 
     @Test
+    void the_refusal_of_a_recent_backup_from_an_outage_says_that_few_deletes_are_at_risk() throws IOException {
+        secondAnswers = false;
+        backUp();
+        purgedUpTo(9);
+        assertThat(restore().err()).contains("only deletes that no node but n2 held", "--return-deleted");
+
+        purgedUpTo(Long.MAX_VALUE / 2);
+        assertThat(restore().err()).contains("may contain values that were deleted since");
+        assertThat(restoreRequests()).isEmpty();
+    }
+
+    @Test
     void a_partition_is_read_again_if_one_owner_has_purged_more_than_another() throws IOException {
         fences[0] = 4;
         fences[1] = 6;

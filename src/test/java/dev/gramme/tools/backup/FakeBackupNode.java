@@ -91,6 +91,9 @@ final class FakeBackupNode implements AutoCloseable {
     /** The fences that it has promised, as the fields of a JSON object. */
     volatile String stamps = "";
 
+    /** Further fields of its overview, each with a comma before it. */
+    volatile String more = "";
+
     volatile String cluster = "demo";
     volatile String clusterId = "1";
     volatile InstantSource clock = InstantSource.system();
@@ -252,7 +255,7 @@ final class FakeBackupNode implements AutoCloseable {
         return Reply.json("{\"cluster\":\"" + cluster + "\",\"clusterId\":\"" + clusterId + "\",\"filters\":"
                 + hasFilters + ",\"timeMillis\":" + clock.millis() + ",\"node\":\"" + id + "\",\"partitions\":"
                 + trees.size()
-                + ",\"format\":" + format
+                + ",\"format\":" + format + more
                 + (handsOff.isEmpty() ? "" : ",\"handsOff\":" + handsOff)
                 + ",\"replicas\":1,\"ringVersion\":1,\"roots\":true,\"leaves\":true,\"pages\":" + (pagesTogether > 0)
                 + ",\"hints\":" + hints.size() + ",\"owns\":" + owned + ",\"buckets\":[" + buckets

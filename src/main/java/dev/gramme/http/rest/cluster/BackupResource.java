@@ -1,5 +1,9 @@
 package dev.gramme.http.rest.cluster;
 
+import java.util.Map;
+import java.util.TreeMap;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.PartitionRoot;
 import dev.gramme.http.KeyPathFilter;
@@ -156,6 +160,13 @@ public class BackupResource {
     }
 
     private BackupOverview overview(Ring settled, List<Integer> owned, @Nullable List<PartitionRoot> roots) {
+        Map<String, Long> hints = new TreeMap<>();
+        node.hints().forEach((owner, count) -> hints.put(owner.name(), count));
+        ClusterView view = ring.view();
+        List<NodeId> down = view.topology().members().stream().filter(member -> !view.mayAnswer(member)).toList();
+        long withoutMajority = settled.owners().stream()
+                .filter(owners -> owners.stream().filter(view::mayAnswer).count() <= owners.size() / 2)
+                .count();
         // The flags tell gramme backup which features this version has.
         return new BackupOverview(
                 node.clusterName(),
@@ -169,7 +180,7 @@ public class BackupResource {
                 /* roots= */ true,
                 /* leaves= */ true,
                 /* pages= */ true,
-                node.hints().values().stream().mapToLong(Long::longValue).sum(),
+                hints.values().stream().mapToLong(Long::longValue).sum(), hints, RingJson.names(down), (int) withoutMajority,
                 backups.promisedFences(),
                 backups.restoreFences(),
                 /* keptKeys= */ true,

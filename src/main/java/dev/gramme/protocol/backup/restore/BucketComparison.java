@@ -54,7 +54,7 @@ final class BucketComparison {
         // bucket with values.
         if ((isSet || becomesStrong)
                 && !differingRules(next, present).isEmpty()
-                && target.hasValues(name, !becomesStrong)) {
+                && target.hasValues(name).orElse(!becomesStrong)) {
             next = present;
         }
         if (next.policy() != wanted.policy()) {

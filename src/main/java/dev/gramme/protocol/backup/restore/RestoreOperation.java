@@ -62,6 +62,12 @@ public final class RestoreOperation {
     /** The keys of a page that spans more partitions are read one by one, which takes hardly more messages. */
     private static final int MAX_ABSENCE_CHECKS = 8;
 
+    /**
+     * An owner that was down may lack the restored keys, so a bucket's R of 1 is too few. The quorum is not strict,
+     * because the owners of a new cluster stay incomplete while one of them is down.
+     */
+    private static final RequestOptions READS = RequestOptions.DEFAULT.withR(RequestOptions.MAJORITY);
+
     /** One request. It is answered when all its parts have ended, or at the first failure. */
     private static final class Page {
         final RestoreOptions options;
@@ -340,7 +346,7 @@ public final class RestoreOperation {
                             step == Step.READ_BACK
                                     ? RestoreCheck.judge(keyState, restore, read, context)
                                     : compare(page, keyState, read)),
-                    new GetCommand(key, RequestOptions.DEFAULT),
+                    new GetCommand(key, READS),
                     context);
         } else {
             // Preconditions.NONE makes this a write to a strong key without conditions. The proposer applies the

@@ -37,8 +37,8 @@ public final class RestorePlan {
         /** Whether the cluster remembers that it has deleted the table in this bucket; empty if it does not tell. */
         Optional<Boolean> isDeletedTable(String bucket);
 
-        /** @param otherwise the result if that can't be found out */
-        boolean hasValues(String bucket, boolean otherwise);
+        /** Empty if the bucket can't be listed. */
+        Optional<Boolean> hasValues(String bucket);
     }
 
     private final BackupContents backup;
@@ -123,7 +123,12 @@ public final class RestorePlan {
         } else {
             BucketProperties copy = only.copyOf(original);
             BucketProperties present = target.buckets().get(copy.bucket());
-            isNameTaken = present != null || target.hasValues(copy.bucket(), true);
+            Optional<Boolean> isTaken = present == null ? target.hasValues(copy.bucket()) : Optional.of(true);
+            if (isTaken.isEmpty()) {
+                findings.differences.add("can't tell whether bucket " + copy.bucket() + " is in use, because it can't be"
+                        + " listed. Check that the access key may read it, and that no partition lacks owners: 'gramme doctor'");
+            }
+            isNameTaken = isTaken.orElse(false);
             copy(original, present == null ? copy : present, present == null);
         }
     }

@@ -49,7 +49,7 @@ public record KnownBuckets(Collection<BucketProperties> all, Predicate<String> w
     }
 
     @Override
-    public boolean hasValues(String bucket, boolean otherwise) {
-        return withValues.test(bucket);
+    public Optional<Boolean> hasValues(String bucket) {
+        return Optional.of(withValues.test(bucket));
     }
 }
