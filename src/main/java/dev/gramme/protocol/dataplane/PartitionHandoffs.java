@@ -106,7 +106,9 @@ final class PartitionHandoffs {
         transferSource.tick(context);
         bulkSource.tick(context);
         incomingTransfers.tick(context);
-        partitionCleanup.tick(context);
+        if (partitionCleanup.tick(context)) {
+ hintDelivery.hintsAdded();
+}
     }
 
     boolean isBusy() {

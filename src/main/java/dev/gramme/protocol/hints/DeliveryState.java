@@ -25,6 +25,9 @@ final class DeliveryState {
     /** Whether a hint of the current batch could not be read or delivered. */
     boolean failed;
 
+    /** Whether the last look for hints found none in this loop. */
+    boolean isDrained;
+
     /** When the current batch was sent. */
     long sentNanos;
     /**

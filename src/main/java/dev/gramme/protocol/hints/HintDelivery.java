@@ -55,7 +55,7 @@ public final class HintDelivery {
 
     /**
      * Each batch for another data centre takes a long round trip, so it may have this many times as many hints. So may
-     * a batch while {@link HintExpiry} hurries.
+     * a batch while {@link HintExpiry} hurries, or from a node outside the ring, which may hand off its whole disk.
      */
     private static final int FAR_BATCHES = 16;
 
@@ -152,6 +152,11 @@ public final class HintDelivery {
         }
     }
 
+    /** Ends the pause of the owners for which this loop had no hints. */
+    public void hintsAdded() {
+        owners.values().stream().filter(owner -> owner.isDrained).forEach(owner -> owner.backoff.reset());
+    }
+
     private DeliveryState stateOf(NodeId id) {
         return owners.computeIfAbsent(id, first -> new DeliveryState(requests.newGroup(MAX_BATCH_BYTES), batchSize));
     }
@@ -197,7 +202,8 @@ public final class HintDelivery {
         if (!owner.load.poll(pointerKeys(selected), event)) {
             return;
         }
-        if (selected.isEmpty()) {
+        owner.isDrained = selected.isEmpty();
+        if (owner.isDrained) {
             expiry.drained(id);
             owner.backoff.pause(IDLE_MILLIS, event.nanos());
         }
@@ -246,7 +252,8 @@ public final class HintDelivery {
             deliveries.took(id);
             deliveredLast = true;
         }
-        int most = event.cluster().sites().isNear(id) && !isHurried ? batchSize : FAR_BATCHES * batchSize;
+        boolean isMember = event.cluster().view().serves(context.self());
+        int most = event.cluster().sites().isNear(id) && !isHurried && isMember ? batchSize : FAR_BATCHES * batchSize;
         // Shrink to what fitted, or double if everything did.
         owner.limit = taken < selected.size() ? taken : Math.min(most, 2 * owner.limit);
         if (owner.requests.isIdle() && owner.failed) {

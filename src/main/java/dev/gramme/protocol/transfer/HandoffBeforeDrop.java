@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transfer;
 
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class HandoffBeforeDrop {
     static final int PAGE_BYTES = 64 << 10;
 
+    /** A node outside the ring has no clients that would wait during a page. */
+    private static final int OUTSIDE_PAGE_BYTES = 256 << 10;
+
     /**
      * The progress in one partition.
      *
@@ -31,10 +35,12 @@ final class HandoffBeforeDrop {
     private record Progress(
             PurgeFence promisedFence, @Nullable Key after, boolean complete) {}
 
+    private final NodeId self;
     private final TransferStore transferStore;
     private final SortedMap<Integer, Progress> progressByPartition = new TreeMap<>();
 
-    HandoffBeforeDrop(TransferStore transferStore) {
+    HandoffBeforeDrop(NodeId self, TransferStore transferStore) {
+ this.self = self;
         this.transferStore = transferStore;
     }
 
@@ -64,7 +70,8 @@ final class HandoffBeforeDrop {
             return false;
         }
         Progress progress = progress(partition, promisedFence);
-        TransferStore.Page page = transferStore.page(partition, progress.after, null, PAGE_BYTES);
+        int pageBytes = event.cluster().view().serves(self) ? PAGE_BYTES : OUTSIDE_PAGE_BYTES;
+        TransferStore.Page page = transferStore.page(partition, progress.after, null, pageBytes);
         if (page == null || !transferStore.storeHints(page.entries(), promisedFence, event)) {
             return false;
         }

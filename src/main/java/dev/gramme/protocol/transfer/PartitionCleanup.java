@@ -30,11 +30,6 @@ public final class PartitionCleanup {
     static final int DROPS_PER_TICK = 8;
     /** A drop that the disk refused is tried again after this time. */
     static final int RETRY_MILLIS = 10_000;
-    /**
-     * The pause between two pages that a node hands off. It is fixed, because this node can't see the latency of the
-     * owners' clients.
-     */
-    static final int PAGE_GAP_MILLIS = 50;
 
     /**
      * Switches to a new actor, the identity under which this node creates versions of owned keys, because the node may
@@ -64,7 +59,6 @@ public final class PartitionCleanup {
 
     private @Nullable Topology topology;
     private long resumeNanos;
-    private long nextPageNanos = Long.MIN_VALUE;
     /** Whether a write has failed, so that all work rests until {@link #resumeNanos}. */
     private boolean failed;
 
@@ -77,7 +71,7 @@ public final class PartitionCleanup {
         this.self = self;
         this.loopPartitions = loopPartitions;
         this.transferStore = transferStore;
-        this.handoffBeforeDrop = new HandoffBeforeDrop(transferStore);
+        this.handoffBeforeDrop = new HandoffBeforeDrop(self, transferStore);
         this.hints = hints;
         this.actorRenewal = actorRenewal;
     }
@@ -114,9 +108,10 @@ public final class PartitionCleanup {
                 && !topology.settled().owns(self, partition);
     }
 
-    public void tick(EventContext event) {
+    /** Returns whether it has created hints. Their delivery sets the pace of the handoff. */
+    public boolean tick(EventContext event) {
         if (toDrop.isEmpty() || (failed && event.nanos() - resumeNanos < 0)) {
-            return;
+            return false;
         }
         failed = false;
         int dropped = 0;
@@ -136,17 +131,14 @@ public final class PartitionCleanup {
                 dropped++;
             } else if (!isHandedOff
                     && !isPageHandedOff
-                    && event.nanos() >= nextPageNanos
                     && !awaitsDelivery(p, event.cluster())) {
                 isPageHandedOff = handoffBeforeDrop.handOffPage(p, event);
-                if (isPageHandedOff) {
-                    nextPageNanos = event.nanosIn((long) PAGE_GAP_MILLIS * loopPartitions.loops());
-                }
             }
         }
         if (dropped > 0) {
             actorRenewal.renewActor(event.cluster(), event.out());
         }
+        return isPageHandedOff;
     }
 
     private void markIncomplete(int partition, EventContext event) {
@@ -172,14 +164,15 @@ public final class PartitionCleanup {
         event.out().count(MetricEvent.PARTITION_DROPPED);
     }
 
-    /** Whether an owner that is up has yet to receive a hint of the partition. */
+    /** Whether an owner that is up has yet to receive a hint of the partition, or no owner is up to set the pace. */
     private boolean awaitsDelivery(int partition, ClusterState clusterState) {
-        Topology current = clusterState.view().topology();
-        int partitions = current.settled().partitions();
-        return hints.hasAny(partition)
-                && current.owners(partition).stream()
-                        .filter(clusterState.view()::isWritable)
-                        .anyMatch(owner -> !hints.next(owner, partition, 1, 1).isEmpty());
+        if (!hints.hasAny(partition)) {
+            return false;
+        }
+        List<NodeId> up = clusterState.view().topology().owners(partition).stream()
+                .filter(clusterState.view()::isWritable)
+                .toList();
+        return up.isEmpty() || up.stream().anyMatch(owner -> !hints.next(owner, partition, 1, 1).isEmpty());
     }
 
     /** Plans to drop the partition again if a full disk has refused it. */

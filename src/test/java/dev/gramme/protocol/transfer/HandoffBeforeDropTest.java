@@ -1,5 +1,11 @@
 package dev.gramme.protocol.transfer;
 
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.provider.ValueSource;
+import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.model.ring.ClusterView;
+import java.util.List;
+import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Key;
@@ -20,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node that is no owner may have the only copy of a write. */
 class HandoffBeforeDropTest {
+    private static final int OUTSIDER_BYTES = 4 << 20;
     private static final Key KEY = Key.of("b", "k");
     private static final VersionSet VALUE =
             Register.alone(new Version(new Dot(7, 1), 1, Content.value(Bytes.utf8("v"), "")));
@@ -66,5 +73,47 @@ class HandoffBeforeDropTest {
                 throw broken;
             }
         };
+    }
+
+    /** The time is simulated, and each fsync takes 5 ms. */
+    @ParameterizedTest
+    @ValueSource(ints = {1 << 10, 16 << 10})
+    void a_node_outside_the_ring_hands_off_at_least_13_mebibytes_a_second(int valueBytes) {
+        MiniCluster cluster = withOutsider(valueBytes);
+        MemoryDisk returned = cluster.disks.get(cluster.ids.getLast());
+        cluster.diskMillis = 5;
+
+        cluster.sleep(1_000L * OUTSIDER_BYTES / (13 << 20));
+
+        assertThat(returned.owned.size()).isZero();
+        assertThat(cluster.ring.memberIds()).map(owner -> cluster.disks.get(owner).owned.size()).containsOnly(OUTSIDER_BYTES / valueBytes);
+    }
+
+    @Test
+    void a_node_that_reaches_no_owner_does_not_turn_its_whole_disk_into_hints() {
+        MiniCluster cluster = withOutsider(64 << 10);
+        cluster.ring.memberIds().forEach(cluster::down);
+
+        cluster.pass(1_000);
+
+        assertThat(cluster.disks.get(cluster.ids.getLast()).hints().bytes(cluster.ids.getFirst())).isBetween(1L, OUTSIDER_BYTES * 3L / 4);
+    }
+
+    private static MiniCluster withOutsider(int valueBytes) {
+        MiniCluster cluster = new MiniCluster(4, 3, 3, PlaneSettings.defaults(new NodeId("n"), 1));
+        NodeId outsider = cluster.ids.getLast();
+        Content value = Content.value(Bytes.utf8("v".repeat(valueBytes)), "");
+        for (int i = 1; i <= OUTSIDER_BYTES / valueBytes; i++) {
+            Key key = Key.of("b", "k" + i);
+            VersionSet state = Register.alone(new Version(new Dot(7, i), 1, value));
+            cluster.disks.get(outsider).apply(new Mutation.SetState(cluster.ring.partitionOf(key), key, state));
+        }
+        cluster.disks.get(outsider).losses.hasRejoined = true;
+        cluster.start(outsider);
+        for (NodeId node : cluster.ids) {
+            ClusterView view = cluster.view();
+            cluster.setView(node, new ClusterView(view.topology(), view.liveness(), new TreeSet<>(List.of(outsider)), view.olderFormats(), view.bootIds(), true, view.sites()));
+        }
+        return cluster;
     }
 }
