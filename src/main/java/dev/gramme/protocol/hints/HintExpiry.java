@@ -1,5 +1,7 @@
 package dev.gramme.protocol.hints;
 
+import java.util.Collections;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
@@ -20,8 +22,9 @@ import java.util.TreeMap;
  * while these are all up. Each of them then has the state soon. An empty hint, which only points to this node's own
  * copy of the key, holds no data, and is just dropped.
  *
- * <p>No hint expires while its owner is up or the ring changes. The hint is then about to be delivered, or the node
- * that takes the owner's place needs it.
+ * <p>No hint expires while its owner is up. Hints do expire during a ring change, which may wait for that very owner.
+ * They then go to the other owners of both rings, and so do empty hints, because this node's copy may be dropped when
+ * the change completes or is cancelled.
  *
  * <p>Background work is throttled, so hints expire in turns of one slice each. Busy clients add hints faster than that.
  * An eighth above the size limit, expiry and the delivery of the new hints therefore <em>hurry</em>: they ignore the
@@ -120,14 +123,13 @@ final class HintExpiry {
         // A node outside the ring may stop or join again soon, so the other owners get its hints before a limit is
         // reached. But an owner that misses a single ping keeps its own.
         boolean isOutside = !event.cluster().view().serves(context.self());
-        boolean mayExpire = event.cluster().view().topology().target() == null
-                && (isOutside || event.cluster().view().isWritable(context.self()));
+        boolean mayExpire = isOutside
+                ? event.cluster().view().topology().target() == null
+                : event.cluster().view().isWritable(context.self());
         if (mayExpire && excessBytes > limits.bytesPerOwner() / HURRY_SHARE) {
             absence.hurriedUntilNanos = event.nanosIn(HURRY_MILLIS);
         }
         boolean isHurried = event.nanos() < absence.hurriedUntilNanos;
-        // Hints expire only while the ring is stable and this node, if it is a member, can take writes. Then they
-        // expire at a limit, or earlier at a node outside the ring.
         if (!mayExpire || !(isLimitReached || isOutside && absentMillis >= OUTSIDE_MILLIS)) {
             absence.nextNanos = event.nanosIn(HintDelivery.IDLE_MILLIS);
         } else if (isHurried || context.budget().isOpen(event.nanos())) {
@@ -158,20 +160,27 @@ final class HintExpiry {
                 p = loopPartitions.after(p)) {
             List<NodeId> others = others(topology, p, owner);
             if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, event) && hasRoom(other))) {
+                boolean keepsCopy = others.contains(context.self()) && topology.quorums(p).size() == 1;
                 long room = maxBytes - readBytes;
                 for (Hints.Hint hint : context.hints().next(owner, p, maxHints - expired, room)) {
-                    if (!expire(hint, others, event)) {
+                    boolean isDropped = hint.state().isEmpty() && keepsCopy;
+                    long bytes = StateCodec.sizeHint(isDropped ? hint.state() : stateOf(hint));
+                    if (!(isDropped
+                            ? context.holder().drop(hint, event)
+                            : context.holder().reassign(hint, others, event))) {
                         break;
                     }
-                    if (isHurried && !hint.state().isEmpty()) {
-                        long bytes = StateCodec.sizeHint(hint.state());
+                    reassignment.forget(hint.state());
+                    event.out().count(MetricEvent.HINT_RETIRED);
+                    if (isHurried && !isDropped) {
                         others.stream()
                                 .filter(other -> !other.equals(context.self()))
                                 .forEach(other -> undelivered.merge(other, bytes, Long::sum));
                     }
                     expired++;
-                    readBytes += StateCodec.sizeHint(hint.state());
-                    sentBytes += (long) StateCodec.sizeHint(hint.state()) * others.size();
+                    readBytes += bytes;
+                    sentBytes += bytes * others.size();
+ if (readBytes >= maxBytes) { break; }
                 }
             }
         }
@@ -189,23 +198,23 @@ final class HintExpiry {
         return node.equals(context.self()) || event.cluster().view().isWritable(node);
     }
 
-    /** Returns the other owners; none if {@code owner} is no owner itself, because its hints are reassigned anyway. */
+    /**
+     * Returns the nodes that get an expired hint. There are none if {@code owner} is no owner, because its hints are
+     * reassigned anyway, or if either ring would be left without the write.
+     */
     private static List<NodeId> others(Topology topology, int partition, NodeId owner) {
-        List<NodeId> owners = topology.settled().owners(partition);
-        return owners.contains(owner)
-                ? owners.stream().filter(other -> !other.equals(owner)).toList()
-                : List.of();
+        // A hint for the owner's predecessor would be passed on to the owner again, and expire for ever.
+        List<NodeId> others = topology.owners(partition).stream()
+                .filter(other -> !other.equals(owner) && !topology.successors(partition, other).contains(owner))
+                .toList();
+        boolean reachesBothRings =
+                topology.quorums(partition).stream().noneMatch(owners -> Collections.disjoint(owners, others));
+        return reachesBothRings && topology.owns(owner, partition) ? others : List.of();
     }
 
-    private boolean expire(Hints.Hint hint, List<NodeId> others, EventContext event) {
-        // A pointer at an owner holds no data, and is dropped. Any other hint is replaced by hints for the other
-        // owners.
-        boolean pointer = hint.state().isEmpty() && others.contains(context.self());
-        if (!(pointer ? context.holder().drop(hint, event) : context.holder().reassign(hint, others, event))) {
-            return false;
-        }
-        reassignment.forget(hint.state());
-        event.out().count(MetricEvent.HINT_RETIRED);
-        return true;
+    private VersionSet stateOf(Hints.Hint hint) {
+        return hint.state().isEmpty() && context.holder().ownState(hint.partition(), hint.key()) instanceof VersionSet own
+                ? own
+                : hint.state();
     }
 }
