@@ -68,6 +68,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private final ClusterLog clusterLog;
     private final CorrectedClock clock = new CorrectedClock();
     private volatile Runnable onNewView = () -> {};
+    private volatile Consumer<ClusterSnapshot> onSnapshot = cluster -> {};
     private volatile boolean isClosed;
 
     /** Only the first error is announced, because later ones are its effects. */
@@ -190,6 +191,10 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         onNewView = listener;
     }
 
+    void onSnapshot(Consumer<ClusterSnapshot> listener) {
+        onSnapshot = listener;
+    }
+
     @Override
     public void publishView(ClusterView published) {
         view = published;
@@ -295,7 +300,8 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     @Override
-    public void updateSites(ClusterSnapshot cluster, long nowNanos) {
+    public void publishSnapshot(ClusterSnapshot cluster, long nowNanos) {
+        onSnapshot.accept(cluster);
         if (view.sites().areApart()) {
             siteMetrics.update(
                     siteTracker.update(cluster, view.sites(), storage.hints().counts(), nowNanos));

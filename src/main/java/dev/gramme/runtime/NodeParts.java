@@ -163,6 +163,7 @@ final class NodeParts {
         backupAge = new BackupAge(storage.lastBackupFile(), vertx);
         storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
         environment.onNewView(storageWatch::logRebuild);
+        environment.onSnapshot(background::membersChanged);
         following = Optional.ofNullable(settings.followed())
                 .map(source -> new FollowLoop(
                         source,

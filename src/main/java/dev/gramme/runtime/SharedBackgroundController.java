@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
@@ -22,6 +23,13 @@ public final class SharedBackgroundController implements BackgroundAdmission {
     @Override
     public synchronized void observe(LatencySignal what, long value, long nowNanos) {
         controller.observe(what, value, nowNanos);
+    }
+
+    synchronized void membersChanged(ClusterSnapshot cluster) {
+        controller.setLargestMember(cluster.members().stream()
+                .mapToLong(ClusterSnapshot.MemberState::storedBytes)
+                .max()
+                .orElse(0));
     }
 
     public synchronized BackgroundStatistics figures() {
@@ -56,9 +64,19 @@ public final class SharedBackgroundController implements BackgroundAdmission {
 
         @Override
         public void used(long bytes, long nowNanos) {
+            used(bytes, 0, nowNanos);
+        }
+
+        @Override
+        public void used(long payloadBytes, long surchargeBytes, long nowNanos) {
             synchronized (lock) {
-                budget.used(bytes, nowNanos);
+                budget.used(payloadBytes, surchargeBytes, nowNanos);
             }
+        }
+
+        @Override
+        public BackgroundBudget forRecovery() {
+            return new Shared(lock, budget.forRecovery());
         }
     }
 }

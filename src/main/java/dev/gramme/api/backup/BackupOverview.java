@@ -53,7 +53,9 @@ public record BackupOverview(
         List<String> down,
 
         @Schema(description = "The number of partitions of which half of the owners or more are down.")
-@JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer partitionsWithoutMajority,
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable
+        Integer partitionsWithoutMajority,
 
         @Schema(description = "The promised fence of each partition, if it is not 0.")
         Map<Integer, Long> stamps,

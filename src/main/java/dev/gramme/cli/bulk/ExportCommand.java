@@ -185,7 +185,8 @@ public final class ExportCommand extends ClientCommand {
         if (failure != null) {
             throw new IOException(failure + incomplete(out));
         }
-        return lines.values() > 0 || (!wanted.isEmpty() && BucketProbe.hasValues(from, restClient).orElse(true));
+        return lines.values() > 0
+                || (!wanted.isEmpty() && BucketProbe.hasValues(from, restClient).orElse(true));
     }
 
     private static String incomplete(ExportFile out) {

@@ -52,6 +52,11 @@ public record Topology(
         return target == null ? settled : target;
     }
 
+    /** Whether a transition is restoring the copies of an excluded member. */
+    public boolean restoresCopies() {
+        return proposal != null && !proposal.excluded().isEmpty();
+    }
+
     /** Returns N, or during a change of N the lower one. */
     public int fewestReplicas() {
         return Math.min(settled.replicas(), latest().replicas());

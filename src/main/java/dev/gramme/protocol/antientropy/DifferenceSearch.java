@@ -3,7 +3,6 @@ package dev.gramme.protocol.antientropy;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.TreeReply;
@@ -85,9 +84,8 @@ final class DifferenceSearch {
      * @param ring hash of the settled ring
      */
     @Nullable
-    RepairRequest nextRequest(long ring, EventContext event) {
+    RepairRequest nextRequest(long id, long ring, EventContext event) {
         if (!treeDiff.isOver()) {
-            long id = event.out().nextId(RequestOrigin.BACKGROUND);
             // The first question carries our root hash, so that an equal peer can end the search at once. All carry our
             // purged fence, so that the peer notices if it has missed a purge.
             long known = treeDiff.level() == 0 ? merkleTrees.root(partition) : 0;
@@ -96,11 +94,9 @@ final class DifferenceSearch {
                     id, partition, ring, treeDiff.level(), treeDiff.next(), known, purgedFence);
         }
         if (!missingLeaves.isEmpty()) {
-            long id = event.out().nextId(RequestOrigin.BACKGROUND);
             return new RepairRequest.LeafStates(id, partition, ring, missingLeaves.next(), missingLeaves.after());
         }
         if (!leaves.isEmpty()) {
-            long id = event.out().nextId(RequestOrigin.BACKGROUND);
             List<Integer> next = leaves.stream().limit(LEAVES_PER_MESSAGE).toList();
             return new RepairRequest.LeafKeys(id, partition, ring, next, after, KEYS_PER_MESSAGE);
         }

@@ -148,9 +148,19 @@ public final class Exchange {
         return receivedAll;
     }
 
-    /** Returns the cost of the exchange for this node so far, as the budget of background work counts it. */
-    long cost() {
-        return bytes + fetches.receivedKeys() * BackgroundBudget.KEY_COST_BYTES;
+    boolean isRebuild() {
+        return loss != IncompletePartitions.NONE;
+    }
+
+    /** Runs a step, and charges its messages and merged keys to the budget. */
+    void charge(BackgroundBudget budget, Runnable work, long nowNanos) {
+        long bytesBefore = bytes;
+        long keysBefore = fetches.receivedKeys();
+        work.run();
+        if (bytes > bytesBefore) {
+            long keys = fetches.receivedKeys() - keysBefore;
+            budget.used(bytes - bytesBefore, keys * BackgroundBudget.KEY_COST_BYTES, nowNanos);
+        }
     }
 
     ExchangeReport report(EventContext event) {
@@ -243,12 +253,12 @@ public final class Exchange {
     }
 
     private @Nullable RepairRequest nextRequest(EventContext event) {
+        long id = event.out().nextId(RequestOrigin.BACKGROUND) | (isRebuild() ? RepairRequest.OF_REBUILD : 0);
         if (fetches.remaining() == 0) {
-            return search.nextRequest(ring, event);
+            return search.nextRequest(id, ring, event);
         }
         List<Key> keys = fetches.nextKeys();
-        return new RepairRequest.RepairStates(
-                event.out().nextId(RequestOrigin.BACKGROUND), partitionPeer.partition(), ring, keys);
+        return new RepairRequest.RepairStates(id, partitionPeer.partition(), ring, keys);
     }
 
     void replied(Message.KeyReply reply, EventContext event) {
@@ -327,7 +337,7 @@ public final class Exchange {
      * node's is incomplete too and needs what the peer has, or an operator has asked for the exchange.
      */
     private boolean isIncompleteAndNeeded(TreeReply reply) {
-        return reply.status() == ReplicaStatus.INCOMPLETE && (loss != IncompletePartitions.NONE || requested != null);
+        return reply.status() == ReplicaStatus.INCOMPLETE && (isRebuild() || requested != null);
     }
 
     /** @param isUseful false if the step brought no progress, and counts as a failed attempt */

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +48,7 @@ public final class ExchangeInitiator {
     private final BulkCopies bulkCopies;
     private final PendingRequests requests;
     private final BackgroundBudget backgroundBudget;
+    private final BackgroundBudget recoveryBudget;
     private final List<Exchange> active = new ArrayList<>();
 
     /** When the last exchange of each pair began that brought all that the peer held. */
@@ -82,6 +82,7 @@ public final class ExchangeInitiator {
         this.bulkCopies = bulkCopies;
         this.requests = requests;
         this.backgroundBudget = backgroundBudget;
+        this.recoveryBudget = backgroundBudget.forRecovery();
     }
 
     public LossCheck lossCheck() {
@@ -104,8 +105,7 @@ public final class ExchangeInitiator {
     }
 
     private boolean mayBegin(PartitionPeer partitionPeer, Topology topology) {
-        return PartitionPeer.mayCompare(topology, partitionPeer.partition(), self, partitionPeer.peer())
-                || partitionRebuild.mayBegin(partitionPeer, topology);
+        return PartitionPeer.mayCompare(topology, partitionPeer.partition(), self, partitionPeer.peer());
     }
 
     /**
@@ -174,7 +174,7 @@ public final class ExchangeInitiator {
                 return;
             }
             if (!startsBulkCopy(next, event) && isBuilt(next, event)) {
-                if (!backgroundBudget.isOpen(event.nanos())) {
+                if (!recoveryBudget.isOpen(event.nanos())) {
                     return;
                 }
                 begin(next, /* requested= */ null, /* isReadable= */ true, event);
@@ -192,7 +192,7 @@ public final class ExchangeInitiator {
                         && bulkCopies.start(
                                 pair.partition(),
                                 pair.peer(),
-                                backgroundBudget,
+                                recoveryBudget,
                                 (keys, at) -> bulkCopyEnded(pair, keys > 0, at),
                                 event);
         copiesInProgress += starts ? 1 : 0;
@@ -216,7 +216,7 @@ public final class ExchangeInitiator {
     private boolean isBuilt(PartitionPeer partitionPeer, EventContext event) {
         if (!merkleTrees.isReady(partitionPeer.partition())) {
             // The tree of a partition without a file is ready at once.
-            treeBuildQueue.add(partitionPeer.partition());
+            treeBuildQueue.addForRebuild(partitionPeer.partition());
             treeBuildQueue.tick(event);
         }
         if (merkleTrees.isReady(partitionPeer.partition())) {
@@ -305,19 +305,13 @@ public final class ExchangeInitiator {
     }
 
     private void proceed(Exchange exchange, EventContext event) {
-        if (exchange.canProceed() && backgroundBudget.isOpen(event.nanos())) {
-            charge(exchange, each -> each.proceed(event), event);
+        if (exchange.canProceed() && budgetOf(exchange).isOpen(event.nanos())) {
+            exchange.charge(budgetOf(exchange), () -> exchange.proceed(event), event.nanos());
         }
     }
 
-    /** Runs a step of the exchange, and charges its cost to the budget. */
-    private void charge(Exchange exchange, Consumer<Exchange> step, EventContext event) {
-        long before = exchange.cost();
-        step.accept(exchange);
-        long cost = exchange.cost() - before;
-        if (cost > 0) {
-            backgroundBudget.used(cost, event.nanos());
-        }
+    private BackgroundBudget budgetOf(Exchange exchange) {
+        return exchange.isRebuild() ? recoveryBudget : backgroundBudget;
     }
 
     private void removeEnded(EventContext event) {
@@ -381,7 +375,7 @@ public final class ExchangeInitiator {
             adoptView(event.cluster().view(), event.nanos());
             Exchange exchange = exchange();
             if (!exchange.isOver()) {
-                charge(exchange, each -> each.replied(reply, event), event);
+                exchange.charge(budgetOf(exchange), () -> exchange.replied(reply, event), event.nanos());
                 proceed(exchange, event);
             }
             removeEnded(event);

@@ -45,6 +45,7 @@ public final class ExchangeResponder {
     private final ExchangeInitiator exchangeInitiator;
     private final TreeBuildQueue treeBuildQueue;
     private final BackgroundBudget backgroundBudget;
+    private final BackgroundBudget recoveryBudget;
     private final DeferredRequests<RepairRequest> deferred = new DeferredRequests<>();
     private int readsInFlight;
 
@@ -61,11 +62,12 @@ public final class ExchangeResponder {
         this.exchangeInitiator = exchangeInitiator;
         this.treeBuildQueue = treeBuildQueue;
         this.backgroundBudget = backgroundBudget;
+        this.recoveryBudget = backgroundBudget.forRecovery();
     }
 
     /** Answers a request at once if background work may run now, else in one of the next {@link #tick}s. */
     public void handle(NodeId from, RepairRequest request, EventContext event) {
-        if (deferred.isEmpty() && mayRead(event)) {
+        if (deferred.isEmpty() && mayRead() && budgetOf(request).isOpen(event.nanos())) {
             answer(from, request, event);
         } else if (deferred.add(from, request, event.nanos())) {
             event.out().count(MetricEvent.EXCHANGE_HELD_BACK);
@@ -75,8 +77,9 @@ public final class ExchangeResponder {
     }
 
     public void tick(EventContext event) {
-        while (!deferred.isEmpty() && mayRead(event)) {
-            DeferredRequests.Deferred<RepairRequest> next = deferred.removeFirst();
+        while (mayRead()
+                && deferred.removeAdmitted(each -> budgetOf(each.request()), event.nanos())
+                        instanceof DeferredRequests.Deferred<RepairRequest> next) {
             // An abandoned request stays until its turn, so that a retry can take over its place.
             if (!next.isAbandoned(Exchange.TIMEOUT_MILLIS, event)) {
                 answer(next.from(), next.request(), event);
@@ -84,8 +87,12 @@ public final class ExchangeResponder {
         }
     }
 
-    private boolean mayRead(EventContext event) {
-        return readsInFlight < DiskReads.MAX_PAGES_OF_TASK && backgroundBudget.isOpen(event.nanos());
+    private boolean mayRead() {
+        return readsInFlight < DiskReads.MAX_PAGES_OF_TASK;
+    }
+
+    private BackgroundBudget budgetOf(RepairRequest request) {
+        return request.isOfRebuild() ? recoveryBudget : backgroundBudget;
     }
 
     private void answer(NodeId from, RepairRequest request, EventContext event) {
@@ -94,19 +101,19 @@ public final class ExchangeResponder {
             event.cluster().purgeFences().observe(nodes.partition(), PurgeFence.NONE, nodes.purgedFence());
         }
         if (status != ReplicaStatus.OK) {
-            send(from, refused(request, status), event);
+            send(from, request, refused(request, status), event);
             return;
         }
         int partition = request.partition();
         int partitions = event.cluster().view().topology().settled().partitions();
-        int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
+        int maxBytes = budgetOf(request).sliceBytes(MAX_PAGE_BYTES);
         PurgeFences fences = event.cluster().purgeFences();
         // Taken before the read: a page must not claim to be newer than a purge that happens while it is read.
         PurgeFence fence = fences.fence(partition);
         Function<OwnedStates.Page, Message> withFences = page -> page.answering(request, fence, fences);
         switch (request) {
             case RepairRequest.TreeNodes m ->
-                send(from, answerOrRefusal(m, () -> hashes(from, m, fences.purgedFence(partition))), event);
+                send(from, m, answerOrRefusal(m, () -> hashes(from, m, fences.purgedFence(partition))), event);
             case RepairRequest.LeafKeys m -> read(from, m, () -> digests(m), Function.identity(), event);
             case RepairRequest.RepairStates m -> read(from, m, () -> states(m, maxBytes), withFences, event);
             case RepairRequest.LeafStates m ->
@@ -130,7 +137,7 @@ public final class ExchangeResponder {
                         event,
                         (page, at) -> {
                             readsInFlight--;
-                            send(from, answerOrRefusal(request, () -> toAnswer.apply(page.get())), at);
+                            send(from, request, answerOrRefusal(request, () -> toAnswer.apply(page.get())), at);
                         },
                         at -> {
                             readsInFlight--;
@@ -146,10 +153,10 @@ public final class ExchangeResponder {
         }
     }
 
-    private void send(NodeId to, Message answer, EventContext event) {
+    private void send(NodeId to, RepairRequest request, Message answer, EventContext event) {
         int keys = answer instanceof Message.StatesPage page ? page.entries().size() : 0;
-        backgroundBudget.used(
-                MessageCodec.sizeHint(answer) + (long) keys * BackgroundBudget.KEY_COST_BYTES, event.nanos());
+        budgetOf(request)
+                .used(MessageCodec.sizeHint(answer), (long) keys * BackgroundBudget.KEY_COST_BYTES, event.nanos());
         event.out().send(to, answer);
     }
 
@@ -159,11 +166,15 @@ public final class ExchangeResponder {
      */
     private ReplicaStatus statusFor(NodeId from, RepairRequest request, Topology topology) {
         if (request.ring() != topology.settled().hash()
-                || !PartitionPeer.mayRebuild(topology, request.partition(), self, from)) {
+                || !PartitionPeer.mayCompare(topology, request.partition(), self, from)) {
             return ReplicaStatus.NOT_OWNER;
         }
         if (!merkleTrees.isReady(request.partition())) {
-            treeBuildQueue.add(request.partition());
+            if (request.isOfRebuild()) {
+                treeBuildQueue.addForRebuild(request.partition());
+            } else {
+                treeBuildQueue.add(request.partition());
+            }
             return ReplicaStatus.BUILDING_TREE;
         }
         return ReplicaStatus.OK;

@@ -38,19 +38,10 @@ record PartitionPeer(int partition, NodeId peer) implements Comparable<Partition
     }
 
     /**
-     * Whether the two nodes may compare the partition: both own it by the settled ring, and no change in progress moves
-     * it.
+     * Whether the two nodes may compare the partition: both own it by the settled ring, and neither was removed by
+     * force. A ring change may be moving it, because a change can wait for a dead member indefinitely.
      */
     static boolean mayCompare(Topology topology, int partition, NodeId self, NodeId peer) {
-        return mayRebuild(topology, partition, self, peer)
-                && topology.quorums(partition).size() == 1;
-    }
-
-    /**
-     * Whether a node that has lost data of the partition may fetch it from the other one: both own it by the settled
-     * ring, and neither was removed by force. A change in progress may be moving the partition.
-     */
-    static boolean mayRebuild(Topology topology, int partition, NodeId self, NodeId peer) {
         return partition < topology.settled().partitions()
                 && topology.settled().owns(self, partition)
                 && topology.settled().owns(peer, partition)

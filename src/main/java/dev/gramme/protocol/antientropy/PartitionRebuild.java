@@ -123,12 +123,6 @@ final class PartitionRebuild {
         this.next = loopPartitions.first();
     }
 
-    /** Whether this node may begin an exchange of the pair now because its partition is incomplete. */
-    boolean mayBegin(PartitionPeer partitionPeer, Topology topology) {
-        return incompletePartitions.isIncomplete(partitionPeer.partition())
-                && PartitionPeer.mayRebuild(topology, partitionPeer.partition(), self, partitionPeer.peer());
-    }
-
     /**
      * Returns the next exchange that is needed and may begin; null if this call found none. A partition is compared
      * with one owner after another, and then the next partition. So the first exchange fetches the data, the others

@@ -23,7 +23,11 @@ public final class TreeBuildQueue {
 
     private final MerkleTrees merkleTrees;
     private final BackgroundBudget backgroundBudget;
+    private final BackgroundBudget recoveryBudget;
     private final BitSet partitions = new BitSet();
+    /** Those of them that a rebuild waits for. They come first. */
+    private final BitSet ofRebuilds = new BitSet();
+
     private final PolledPage<Boolean> prefetch = new PolledPage<>(BackgroundWork.EXCHANGES);
     /** Their trees could not be built, because the data can't be read. */
     private final BitSet failed = new BitSet();
@@ -31,10 +35,16 @@ public final class TreeBuildQueue {
     public TreeBuildQueue(MerkleTrees merkleTrees, BackgroundBudget backgroundBudget) {
         this.merkleTrees = merkleTrees;
         this.backgroundBudget = backgroundBudget;
+        this.recoveryBudget = backgroundBudget.forRecovery();
     }
 
     void add(int partition) {
         partitions.set(partition);
+    }
+
+    void addForRebuild(int partition) {
+        add(partition);
+        ofRebuilds.set(partition);
     }
 
     /** Has the tree built if necessary. Returns false once it is ready, or has turned out to be unreadable. */
@@ -66,15 +76,19 @@ public final class TreeBuildQueue {
 
     void tick(EventContext event) {
         for (int built = 0; built < EMPTY_TREES_PER_TICK; built++) {
-            int partition = partitions.nextSetBit(0);
-            if (partition < 0 || !backgroundBudget.isOpen(event.nanos()) || !buildSlice(partition, event)) {
+            ofRebuilds.and(partitions);
+            int partition = (ofRebuilds.isEmpty() ? partitions : ofRebuilds).nextSetBit(0);
+            boolean isRecovery =
+                    !ofRebuilds.isEmpty() || event.cluster().view().topology().restoresCopies();
+            BackgroundBudget budget = isRecovery ? recoveryBudget : backgroundBudget;
+            if (partition < 0 || !budget.isOpen(event.nanos()) || !buildSlice(partition, budget, event)) {
                 return;
             }
         }
     }
 
     /** Builds a part of a tree. Returns whether the tree is ready and empty, so that it cost nothing. */
-    private boolean buildSlice(int partition, EventContext event) {
+    private boolean buildSlice(int partition, BackgroundBudget budget, EventContext event) {
         failed.clear(partition);
         try {
             if (!merkleTrees.isReady(partition)) {
@@ -88,7 +102,7 @@ public final class TreeBuildQueue {
             if (merkleTrees.isReady(partition) && merkleTrees.root(partition) == 0) {
                 return true;
             }
-            backgroundBudget.used(SLICE_COST_BYTES, event.nanos());
+            budget.used(/* payloadBytes= */ 0, SLICE_COST_BYTES, event.nanos());
             return false;
         } catch (UnreadableException e) {
             // The store has reported the damage. The exchange that needs this tree ends and says so.

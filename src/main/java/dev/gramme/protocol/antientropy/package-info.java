@@ -31,8 +31,7 @@
  * PartitionRebuild} explains why that is enough.
  *
  * <p><b>Limits.</b> An exchange keeps the keys of about one message in memory, and the budget of background work admits
- * each of its steps. Both sides check that they own the partition by
- * the settled ring and, except for a rebuild, that no change of the ring moves it.
+ * each of its steps. Both sides check that they own the partition by the settled ring.
  *
  * <p><b>Not covered.</b> Nodes that gain a partition copy it from its owners instead ({@code transfer}). Hashes have 64
  * bits, so two different states can look equal; {@link MerkleTree} says how rarely, and why that

@@ -228,7 +228,7 @@ final class BulkCopy implements Requester {
         position = piece.next();
         fence = piece.fence();
         receivedBytes += piece.sizeBytes();
-        budget.used(piece.sizeBytes() + (position.isEmpty() ? INSTALLATION_COST_BYTES : 0), event.nanos());
+        budget.used(piece.sizeBytes(), position.isEmpty() ? INSTALLATION_COST_BYTES : 0, event.nanos());
         listener.received(piece.sizeBytes(), event);
         BulkStore.Incoming target = file;
         run(Step.WRITING, () -> target.add(new BulkStore.Piece(piece.parts(), piece.next())), this::written, event);
@@ -248,7 +248,7 @@ final class BulkCopy implements Requester {
         step = Step.CHECKING;
         BulkStore.Filter plain = receiver.plainStates(event.now().wallMillis());
         int costBytes = budget.sliceBytes(pieceBytes);
-        budget.used(costBytes, event.nanos());
+        budget.used(/* payloadBytes= */ 0, costBytes, event.nanos());
         BulkStore.Incoming checked = file;
         event.out()
                 .reads()

@@ -68,6 +68,7 @@ public final class BulkSource {
     private final ReplicaStore store;
     private final IncompletePartitions incompletePartitions;
     private final BackgroundBudget budget;
+    private final BackgroundBudget recoveryBudget;
     private final DeferredRequests<BulkRequest> deferred = new DeferredRequests<>();
 
     /** By the numbers of their copies, which are not reused after a restart. */
@@ -82,6 +83,7 @@ public final class BulkSource {
         this.store = store;
         this.incompletePartitions = incompletePartitions;
         this.budget = budget;
+        this.recoveryBudget = budget.forRecovery();
     }
 
     public void handle(NodeId from, BulkRequest request, EventContext event) {
@@ -148,12 +150,21 @@ public final class BulkSource {
     }
 
     private void answerDeferred(EventContext event) {
-        while (!deferred.isEmpty() && readsInFlight < DiskReads.MAX_PAGES_OF_TASK && budget.isOpen(event.nanos())) {
-            DeferredRequests.Deferred<BulkRequest> next = deferred.removeFirst();
+        while (readsInFlight < DiskReads.MAX_PAGES_OF_TASK
+                && deferred.removeAdmitted(each -> budgetOf(each.from(), each.request(), event), event.nanos())
+                        instanceof DeferredRequests.Deferred<BulkRequest> next) {
             if (!next.isAbandoned(BulkCopy.TIMEOUT_MILLIS, event)) {
                 answer(next.from(), next.request(), event);
             }
         }
+    }
+
+    /** A node that owns the partition already asks for its file only to rebuild it. */
+    private BackgroundBudget budgetOf(NodeId from, BulkRequest request, EventContext event) {
+        Topology topology = event.cluster().view().topology();
+        return topology.restoresCopies() || topology.settled().owns(from, request.partition())
+                ? recoveryBudget
+                : budget;
     }
 
     private void answer(NodeId from, BulkRequest request, EventContext event) {
@@ -169,7 +180,8 @@ public final class BulkSource {
             return;
         }
         session.keepOpen(event);
-        int maxBytes = Math.clamp(request.maxBytes(), 1, budget.sliceBytes(MAX_PIECE_BYTES));
+        BackgroundBudget charged = budgetOf(from, request, event);
+        int maxBytes = Math.clamp(request.maxBytes(), 1, charged.sliceBytes(MAX_PIECE_BYTES));
         readsInFlight++;
         event.out()
                 .reads()
@@ -182,7 +194,7 @@ public final class BulkSource {
                                     .orElseGet(() -> refusal(request, ReplicaStatus.STORAGE_BROKEN, at));
                             // The first read flushes the partition.
                             int flushCost = request.position().isEmpty() ? BackgroundBudget.FSYNC_COST_BYTES : 0;
-                            budget.used(PIECE_COST_BYTES + flushCost + answer.sizeBytes(), at.nanos());
+                            charged.used(answer.sizeBytes(), PIECE_COST_BYTES + flushCost, at.nanos());
                             at.out().send(from, answer);
                         });
     }

@@ -38,4 +38,14 @@ public interface BackgroundBudget {
      * @param bytes how many it read or wrote, and as many as its other costs are worth
      */
     void used(long bytes, long nowNanos);
+
+    /** As {@link #used(long, long)}. The minimum rate {@linkplain #forRecovery of a recovery} counts only payload. */
+    default void used(long payloadBytes, long surchargeBytes, long nowNanos) {
+        used(payloadBytes + surchargeBytes, nowNanos);
+    }
+
+    /** Returns a budget for the same kind of work while it restores lost copies, with a higher minimum rate. */
+    default BackgroundBudget forRecovery() {
+        return this;
+    }
 }

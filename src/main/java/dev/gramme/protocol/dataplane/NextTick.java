@@ -75,6 +75,16 @@ final class NextTick {
             public void used(long bytes, long nowNanos) {
                 backgroundBudget.used(bytes, nowNanos);
             }
+
+            @Override
+            public void used(long payloadBytes, long surchargeBytes, long nowNanos) {
+                backgroundBudget.used(payloadBytes, surchargeBytes, nowNanos);
+            }
+
+            @Override
+            public BackgroundBudget forRecovery() {
+                return watched(backgroundBudget.forRecovery());
+            }
         };
     }
 

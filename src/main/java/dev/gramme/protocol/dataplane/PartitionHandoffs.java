@@ -107,8 +107,8 @@ final class PartitionHandoffs {
         bulkSource.tick(context);
         incomingTransfers.tick(context);
         if (partitionCleanup.tick(context)) {
- hintDelivery.hintsAdded();
-}
+            hintDelivery.hintsAdded();
+        }
     }
 
     boolean isBusy() {

@@ -5,6 +5,7 @@ import static dev.gramme.model.version.Hashes.mix;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.RetiredBuckets;
+import dev.gramme.protocol.message.RepairRequest;
 
 /**
  * Gives out the ids of the requests that one data plane sends to other nodes. A reply repeats the id, which says where
@@ -42,7 +43,9 @@ public final class RequestIds {
 
     /** The loop that has sent the request with this id, if this run has. Any other id also maps to some loop. */
     public static int loopOf(long id, int loops) {
-        return (int) ((id & ~RetiredBuckets.KNOWN) >>> SEQUENCE_BITS) / ORIGINS.length % loops;
+        return (int) ((id & ~RetiredBuckets.KNOWN & ~RepairRequest.OF_REBUILD) >>> SEQUENCE_BITS)
+                / ORIGINS.length
+                % loops;
     }
 
     /** The part of a plane that has sent the request with this id. */

@@ -1,13 +1,13 @@
 package dev.gramme.protocol.hints;
 
-import java.util.Collections;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -160,7 +160,8 @@ final class HintExpiry {
                 p = loopPartitions.after(p)) {
             List<NodeId> others = others(topology, p, owner);
             if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, event) && hasRoom(other))) {
-                boolean keepsCopy = others.contains(context.self()) && topology.quorums(p).size() == 1;
+                boolean keepsCopy =
+                        others.contains(context.self()) && topology.quorums(p).size() == 1;
                 long room = maxBytes - readBytes;
                 for (Hints.Hint hint : context.hints().next(owner, p, maxHints - expired, room)) {
                     boolean isDropped = hint.state().isEmpty() && keepsCopy;
@@ -180,7 +181,9 @@ final class HintExpiry {
                     expired++;
                     readBytes += bytes;
                     sentBytes += bytes * others.size();
- if (readBytes >= maxBytes) { break; }
+                    if (readBytes >= maxBytes) {
+                        break;
+                    }
                 }
             }
         }
@@ -205,7 +208,8 @@ final class HintExpiry {
     private static List<NodeId> others(Topology topology, int partition, NodeId owner) {
         // A hint for the owner's predecessor would be passed on to the owner again, and expire for ever.
         List<NodeId> others = topology.owners(partition).stream()
-                .filter(other -> !other.equals(owner) && !topology.successors(partition, other).contains(owner))
+                .filter(other -> !other.equals(owner)
+                        && !topology.successors(partition, other).contains(owner))
                 .toList();
         boolean reachesBothRings =
                 topology.quorums(partition).stream().noneMatch(owners -> Collections.disjoint(owners, others));
@@ -213,7 +217,8 @@ final class HintExpiry {
     }
 
     private VersionSet stateOf(Hints.Hint hint) {
-        return hint.state().isEmpty() && context.holder().ownState(hint.partition(), hint.key()) instanceof VersionSet own
+        return hint.state().isEmpty()
+                        && context.holder().ownState(hint.partition(), hint.key()) instanceof VersionSet own
                 ? own
                 : hint.state();
     }

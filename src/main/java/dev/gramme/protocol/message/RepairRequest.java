@@ -10,6 +10,13 @@ import org.jspecify.annotations.Nullable;
  * the Merkle tree where the hashes differ, and then fetches the keys and states of the leaves that it reaches.
  */
 public sealed interface RepairRequest extends Message.PartitionRequest {
+    /** A bit of the id: the sender is rebuilding the partition. Nodes before format 18 only repeat it in the reply. */
+    long OF_REBUILD = 1L << 62;
+
+    default boolean isOfRebuild() {
+        return (id() & OF_REBUILD) != 0;
+    }
+
     /**
      * The hash of the sender's current ring, without any change in progress. A node with another ring answers
      * {@link ReplicaStatus#NOT_OWNER}.

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.transfer;
 
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.PurgeFences;
@@ -40,7 +40,7 @@ final class HandoffBeforeDrop {
     private final SortedMap<Integer, Progress> progressByPartition = new TreeMap<>();
 
     HandoffBeforeDrop(NodeId self, TransferStore transferStore) {
- this.self = self;
+        this.self = self;
         this.transferStore = transferStore;
     }
 

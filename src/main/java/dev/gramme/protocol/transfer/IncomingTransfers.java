@@ -46,6 +46,7 @@ public final class IncomingTransfers {
     private final TreeBuildQueue trees;
     private final LossCheck lossCheck;
     private final BackgroundBudget backgroundBudget;
+    private final BackgroundBudget recoveryBudget;
     /** The ring change for which partitions are copied; null if none is in progress. */
     private Proposal.@Nullable Id proposal;
     /** Whether the partitions of this change were queued, which happens once all members are prepared for it. */
@@ -82,6 +83,7 @@ public final class IncomingTransfers {
         this.lossCheck = lossCheck;
         this.pulls = requests.newGroup();
         this.backgroundBudget = backgroundBudget;
+        this.recoveryBudget = backgroundBudget.forRecovery();
     }
 
     /** Adopts a topology. Call this for every topology, including the first. */
@@ -166,8 +168,7 @@ public final class IncomingTransfers {
                 active.put(partition, transfer);
                 // Only a new owner tries to fetch the whole file first. An owner that stays has most of the data.
                 if (topology.gains(self, partition)
-                        && bulkCopies.start(
-                                partition, transfer.source(), backgroundBudget, new Copy(transfer), event)) {
+                        && bulkCopies.start(partition, transfer.source(), budget(event), new Copy(transfer), event)) {
                     transfer.bulkCopyBegins();
                 }
                 proceed(transfer, event);
@@ -195,10 +196,14 @@ public final class IncomingTransfers {
         } else if (transfer.canAsk(event.nanos())) {
             if (!event.cluster().view().isReadable(transfer.source())) {
                 transfer.sourceIsDown();
-            } else if (transferStore.isWritable() && backgroundBudget.isOpen(event.nanos())) {
+            } else if (transferStore.isWritable() && budget(event).isOpen(event.nanos())) {
                 ask(transfer, event);
             }
         }
+    }
+
+    private BackgroundBudget budget(EventContext event) {
+        return event.cluster().view().topology().restoresCopies() ? recoveryBudget : backgroundBudget;
     }
 
     private void ask(PartitionTransfer transfer, EventContext event) {
@@ -209,9 +214,9 @@ public final class IncomingTransfers {
         List<Long> leaves = wantsLeaves ? trees.leaves(transfer.partition) : List.of();
         long id = event.out().nextId(RequestOrigin.BACKGROUND);
         if (!leaves.isEmpty()) {
-            backgroundBudget.used((long) Long.BYTES * leaves.size(), event.nanos());
+            budget(event).used((long) Long.BYTES * leaves.size(), event.nanos());
         }
-        Message pull = transfer.ask(id, backgroundBudget.sliceBytes(pageBytes), leaves, event);
+        Message pull = transfer.ask(id, budget(event).sliceBytes(pageBytes), leaves, event);
         pulls.send(transfer.source(), id, pull, PULL_TIMEOUT_MILLIS, new Pull(transfer), event);
     }
 
@@ -290,7 +295,7 @@ public final class IncomingTransfers {
 
     private void pageArrived(PartitionTransfer transfer, Message.StatesPage page, EventContext event) {
         long bytes = transfer.replied(page, event);
-        backgroundBudget.used(bytes + (long) page.entries().size() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
+        budget(event).used(bytes, (long) page.entries().size() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
         for (WriteId writeId : transfer.pendingWrites()) {
             event.out().await(writeId, (ended, status, at) -> writeEnded(transfer, ended, status, at));
         }

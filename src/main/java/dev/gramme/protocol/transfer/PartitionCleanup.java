@@ -129,9 +129,7 @@ public final class PartitionCleanup {
             if (isHandedOff && !hints.hasAny(p)) {
                 drop(p, event);
                 dropped++;
-            } else if (!isHandedOff
-                    && !isPageHandedOff
-                    && !awaitsDelivery(p, event.cluster())) {
+            } else if (!isHandedOff && !isPageHandedOff && !awaitsDelivery(p, event.cluster())) {
                 isPageHandedOff = handoffBeforeDrop.handOffPage(p, event);
             }
         }
@@ -172,7 +170,9 @@ public final class PartitionCleanup {
         List<NodeId> up = clusterState.view().topology().owners(partition).stream()
                 .filter(clusterState.view()::isWritable)
                 .toList();
-        return up.isEmpty() || up.stream().anyMatch(owner -> !hints.next(owner, partition, 1, 1).isEmpty());
+        return up.isEmpty()
+                || up.stream()
+                        .anyMatch(owner -> !hints.next(owner, partition, 1, 1).isEmpty());
     }
 
     /** Plans to drop the partition again if a full disk has refused it. */

@@ -56,6 +56,7 @@ public final class TransferSource {
     private final Comparisons comparisons;
     private final TreeBuildQueue trees;
     private final BackgroundBudget backgroundBudget;
+    private final BackgroundBudget recoveryBudget;
     private final DeferredRequests<Message.TransferRequest> deferred = new DeferredRequests<>();
     private int readsInFlight;
 
@@ -70,12 +71,13 @@ public final class TransferSource {
         this.comparisons = comparisons;
         this.trees = trees;
         this.backgroundBudget = backgroundBudget;
+        this.recoveryBudget = backgroundBudget.forRecovery();
     }
 
     /** Answers a request at once if background work may run now, else in one of the next {@link #tick}s. */
     public void handle(NodeId from, Message.TransferRequest request, EventContext event) {
         if (deferred.isEmpty() && !waitsForTree(request, event) && mayRead(event)) {
-            answer(from, request, event);
+            answer(from, request, budget(event), event);
         } else if (deferred.add(from, request, event.nanos())) {
             event.out().count(MetricEvent.RANGE_HELD_BACK);
         } else {
@@ -88,7 +90,7 @@ public final class TransferSource {
                 .forEach(expired -> postpone(expired.from(), expired.request(), event));
         while (!deferred.isEmpty() && !waitsForTree(deferred.first(), event) && mayRead(event)) {
             DeferredRequests.Deferred<Message.TransferRequest> next = deferred.removeFirst();
-            answer(next.from(), next.request(), event);
+            answer(next.from(), next.request(), budget(event), event);
         }
     }
 
@@ -108,13 +110,17 @@ public final class TransferSource {
                 && trees.mustWaitFor(pull.partition());
     }
 
+    private BackgroundBudget budget(EventContext event) {
+        return event.cluster().view().topology().restoresCopies() ? recoveryBudget : backgroundBudget;
+    }
+
     private boolean mayRead(EventContext event) {
         return event.cluster().view().isDiskChecked()
                 && readsInFlight < DiskReads.MAX_PAGES_OF_TASK
-                && backgroundBudget.isOpen(event.nanos());
+                && budget(event).isOpen(event.nanos());
     }
 
-    private void answer(NodeId from, Message.TransferRequest request, EventContext event) {
+    private void answer(NodeId from, Message.TransferRequest request, BackgroundBudget budget, EventContext event) {
         if (request instanceof Message.PullPartition pull) {
             // Learns of the last purge of tombstones that the new owner knows of, which this node may have missed.
             event.cluster().purgeFences().observe(pull.partition(), PurgeFence.NONE, pull.purgedFence());
@@ -127,18 +133,18 @@ public final class TransferSource {
             case Message.PullKeys pull -> pull.proposal();
         };
         if (maySend(from, request.partition(), proposal, event)) {
-            read(from, request, event);
+            read(from, request, budget, event);
         } else {
-            send(from, refused(request.id(), ReplicaStatus.NOT_OWNER), event);
+            send(from, refused(request.id(), ReplicaStatus.NOT_OWNER), budget, event);
         }
     }
 
-    private void read(NodeId from, Message.TransferRequest request, EventContext event) {
+    private void read(NodeId from, Message.TransferRequest request, BackgroundBudget budget, EventContext event) {
         int partition = request.partition();
         // Taken before the read: a page must not claim to be newer than a purge that happens while it is read.
         PurgeFence fence = event.cluster().purgeFences().fence(partition);
         boolean wasIncomplete = isIncomplete(partition, event);
-        int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
+        int maxBytes = budget.sliceBytes(MAX_PAGE_BYTES);
         readsInFlight++;
         event.out()
                 .reads()
@@ -154,22 +160,23 @@ public final class TransferSource {
                                             request, fence, at.cluster().purgeFences()))
                                     .map(found -> wasIncomplete || isIncomplete(partition, at) ? lacking(found) : found)
                                     .orElseGet(() -> refused(request.id(), ReplicaStatus.STORAGE_BROKEN));
-                            send(from, answer, at);
+                            send(from, answer, budget, at);
                         },
                         at -> {
                             readsInFlight--;
                             // The topology or the partition's data was replaced during the read, so everything is
                             // checked again.
-                            answer(from, request, at);
+                            answer(from, request, budget, at);
                         });
     }
 
-    private void send(NodeId to, Message.StatesPage page, EventContext event) {
-        long bytes = PAGE_COST_BYTES;
+    private static void send(NodeId to, Message.StatesPage page, BackgroundBudget budget, EventContext event) {
+        long bytes = 0;
         for (Message.KeyState entry : page.entries()) {
-            bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(entry.state());
+            bytes += StateCodec.sizeHint(entry.state());
         }
-        backgroundBudget.used(bytes, event.nanos());
+        budget.used(
+                bytes, PAGE_COST_BYTES + (long) page.entries().size() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
         event.out().send(to, page);
     }
 

@@ -275,7 +275,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
                 snapshotChanges = plane.changes();
                 snapshot = plane.snapshot(NodeClock.machine());
                 logDisputes(snapshot.disputes());
-                environment.updateSites(snapshot, nowNanos);
+                environment.publishSnapshot(snapshot, nowNanos);
             }
         }
     }

@@ -79,8 +79,8 @@ public interface LoopEnvironment {
     /** See {@link ControlEffect.SettleActor}. */
     void settleActor(ActorFate fate);
 
-    /** Brings {@link #sites} up to date. Call this on the control loop. */
-    void updateSites(ClusterSnapshot cluster, long nowNanos);
+    /** Brings {@link #sites} and the throttle up to date. Call this on the control loop. */
+    void publishSnapshot(ClusterSnapshot cluster, long nowNanos);
 
     /** The status of each site; empty if the cluster is a single site. */
     List<SiteStatus> sites();

@@ -98,10 +98,14 @@ final class AgeCheck {
 
     /** Whether the files would pass with the fence of their date, which a backup gets only if all members answer. */
     private boolean failsOnlyForAbsentMembers(List<Integer> partitions) {
-        PurgeFence dated = PurgeFence.ofBackup(Instant.parse(manifest.content().began()).toEpochMilli());
+        PurgeFence dated =
+                PurgeFence.ofBackup(Instant.parse(manifest.content().began()).toEpochMilli());
         return !manifest.content().unanswered().isEmpty()
                 && manifest.content().scope().equals(Manifest.CLUSTER_SCOPE)
-                && partitions.stream().allMatch(partition -> target.receivers().accepting(dated, partition, manifest.partitions()).isPresent());
+                && partitions.stream()
+                        .allMatch(partition -> target.receivers()
+                                .accepting(dated, partition, manifest.partitions())
+                                .isPresent());
     }
 
     private String describeOutdated(List<Integer> partitions, boolean begun) {

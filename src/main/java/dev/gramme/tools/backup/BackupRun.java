@@ -402,8 +402,10 @@ public final class BackupRun {
                 .forEach((node, reason) ->
                         warnings.add(node + " is left out, because " + reason + ". Run 'gramme doctor'"));
         if (!lacking.isEmpty()) {
-            warnings.add(
-                    "records that exist only on " + String.join(", ", lacking) + " may be missing from this backup, and so may deletes." + " Back up again when all members answer, because after the next purge, a restore of this one" + " into the same cluster needs --return-deleted");
+            warnings.add("records that exist only on " + String.join(", ", lacking)
+                    + " may be missing from this backup, and so may deletes."
+                    + " Back up again when all members answer, because after the next purge, a restore of this one"
+                    + " into the same cluster needs --return-deleted");
         }
         BitSet missing = backup.missing(wanted);
         if (!missing.isEmpty()) {

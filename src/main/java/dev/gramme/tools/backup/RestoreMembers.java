@@ -1,8 +1,8 @@
 package dev.gramme.tools.backup;
 
-import dev.gramme.tools.backup.source.MemberPoll;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.backup.source.MemberPoll;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import java.time.Duration;
@@ -88,11 +88,14 @@ final class RestoreMembers {
             }
             if (waitedNanos > giveUp.toNanos()) {
                 requireMajorities();
-                throw failure(describeWait(silent, hints)
-                        + ".\nCheck the members with 'gramme doctor', and run the same command again. It sends all records again");
+                throw failure(
+                        describeWait(silent, hints)
+                                + ".\nCheck the members with 'gramme doctor', and run the same command again. It sends all records again");
             }
             line.show("all records are stored; "
-                    + (silent.isEmpty() ? Units.count(hints, "hint") + " left to deliver" : "waiting for a member to answer"));
+                    + (silent.isEmpty()
+                            ? Units.count(hints, "hint") + " left to deliver"
+                            : "waiting for a member to answer"));
             Thread.sleep(POLL_MILLIS);
         }
     }
@@ -106,8 +109,9 @@ final class RestoreMembers {
 
     void warnOfDead() {
         for (String member : latest.dead()) {
-            System.err.println("gramme: warning: " + member
-                    + " is down, so its share of the records is one copy short until it returns, or is evicted or replaced");
+            System.err.println(
+                    "gramme: warning: " + member
+                            + " is down, so its share of the records is one copy short until it returns, or is evicted or replaced");
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.gramme.tools.backup;
 
-import java.util.function.Supplier;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.RestoreResult;
 import dev.gramme.api.backup.RestoredKeys;
@@ -19,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -236,7 +236,8 @@ public final class RestoreRun {
         return manifest.cluster() + ", " + manifest.name() + ", " + scope.part() + " as " + newBucket;
     }
 
-    private void write(ParallelRestore writes, RestoreProgress progress) throws FailedException, IOException, InterruptedException {
+    private void write(ParallelRestore writes, RestoreProgress progress)
+            throws FailedException, IOException, InterruptedException {
         String failure = writes.run(settings.concurrency(), () -> line.show(writes.progress()));
         line.end(writes.progress());
         if (failure != null) {

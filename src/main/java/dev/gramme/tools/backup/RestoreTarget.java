@@ -14,12 +14,10 @@ import dev.gramme.model.bucket.BucketPropertiesBuilder;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.TableDefinition;
-import dev.gramme.model.text.Units;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
-import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.BucketProbe;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.ProblemText;
@@ -31,9 +29,7 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -94,7 +90,8 @@ public final class RestoreTarget implements RestorePlan.Target {
         if (!members.absent().isEmpty()) {
             System.err.println("gramme: " + RingMembers.describe(members.absent()));
         }
-        List<MemberAddress> up = members.found().stream().filter(MemberAddress::isUp).toList();
+        List<MemberAddress> up =
+                members.found().stream().filter(MemberAddress::isUp).toList();
         if (up.isEmpty()) {
             throw new RestClient.RequestFailedException(
                     "no member of the ring is up. Check the members with 'gramme cluster status'", false);
@@ -139,7 +136,7 @@ public final class RestoreTarget implements RestorePlan.Target {
     }
 
     RestoreMembers members() {
- return members;
+        return members;
     }
 
     Receivers receivers() {

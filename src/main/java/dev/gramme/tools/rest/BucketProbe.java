@@ -1,9 +1,9 @@
 package dev.gramme.tools.rest;
 
-import java.util.Optional;
 import dev.gramme.api.KeyList;
 import dev.gramme.model.ring.FullName;
 import java.net.http.HttpResponse;
+import java.util.Optional;
 
 /**
  * Asks a cluster whether a bucket has any values, and whether it has ever seen a certain key.

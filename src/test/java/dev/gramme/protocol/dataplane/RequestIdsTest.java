@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.RepairRequest;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,7 @@ class RequestIdsTest {
                     long id = ids.next(origin);
                     assertTrue(id > 0 && seen.add(id));
                     assertEquals(loop, RequestIds.loopOf(id, loops));
+                    assertEquals(loop, RequestIds.loopOf(id | RepairRequest.OF_REBUILD, loops));
                     assertEquals(origin, RequestIds.originOf(id));
                 }
             }

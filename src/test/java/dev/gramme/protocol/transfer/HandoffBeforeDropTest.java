@@ -1,13 +1,8 @@
 package dev.gramme.protocol.transfer;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.gramme.protocol.dataplane.PlaneSettings;
-import dev.gramme.model.ring.ClusterView;
-import java.util.List;
-import java.util.TreeSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -19,10 +14,15 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import java.util.List;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node that is no owner may have the only copy of a write. */
 class HandoffBeforeDropTest {
@@ -86,7 +86,9 @@ class HandoffBeforeDropTest {
         cluster.sleep(1_000L * OUTSIDER_BYTES / (13 << 20));
 
         assertThat(returned.owned.size()).isZero();
-        assertThat(cluster.ring.memberIds()).map(owner -> cluster.disks.get(owner).owned.size()).containsOnly(OUTSIDER_BYTES / valueBytes);
+        assertThat(cluster.ring.memberIds())
+                .map(owner -> cluster.disks.get(owner).owned.size())
+                .containsOnly(OUTSIDER_BYTES / valueBytes);
     }
 
     @Test
@@ -96,7 +98,8 @@ class HandoffBeforeDropTest {
 
         cluster.pass(1_000);
 
-        assertThat(cluster.disks.get(cluster.ids.getLast()).hints().bytes(cluster.ids.getFirst())).isBetween(1L, OUTSIDER_BYTES * 3L / 4);
+        assertThat(cluster.disks.get(cluster.ids.getLast()).hints().bytes(cluster.ids.getFirst()))
+                .isBetween(1L, OUTSIDER_BYTES * 3L / 4);
     }
 
     private static MiniCluster withOutsider(int valueBytes) {
@@ -112,7 +115,16 @@ class HandoffBeforeDropTest {
         cluster.start(outsider);
         for (NodeId node : cluster.ids) {
             ClusterView view = cluster.view();
-            cluster.setView(node, new ClusterView(view.topology(), view.liveness(), new TreeSet<>(List.of(outsider)), view.olderFormats(), view.bootIds(), true, view.sites()));
+            cluster.setView(
+                    node,
+                    new ClusterView(
+                            view.topology(),
+                            view.liveness(),
+                            new TreeSet<>(List.of(outsider)),
+                            view.olderFormats(),
+                            view.bootIds(),
+                            true,
+                            view.sites()));
         }
         return cluster;
     }

@@ -63,14 +63,24 @@ public final class BackgroundWorkIsAdmitted extends LiveChecker {
         }
 
         @Override
+        public BackgroundBudget forRecovery() {
+            return new WatchedBudget(node, work, budget.forRecovery());
+        }
+
+        @Override
         public void used(long bytes, long nowNanos) {
+            used(bytes, 0, nowNanos);
+        }
+
+        @Override
+        public void used(long bytes, long surchargeBytes, long nowNanos) {
             judged();
             unusedAdmissions--;
             if ((work == BackgroundWork.HINTS && admittedNanos != nowNanos)
                     || (PAGES.contains(work) && unusedAdmissions < 0)) {
                 addFinding(node + " took " + bytes + " bytes for " + work + " without being admitted");
             }
-            budget.used(bytes, nowNanos);
+            budget.used(bytes, surchargeBytes, nowNanos);
         }
     }
 }

@@ -13,7 +13,6 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.SimStore;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.RingChangeInjector;
-import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,9 +79,7 @@ public final class ClusterConverges {
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
             remaining = check.get();
         }
-        for (int partition = 0; partition < cluster.partitions(); partition++) {
-            cluster.history().tally().judges(getClass(), isMoving(partition) ? Excuse.NODE_DOWN : null);
-        }
+        cluster.history().tally().judged(getClass(), cluster.partitions());
         String limit = History.seconds(limitNanos) + " after the last fault ";
         return remaining.stream().map(limit::concat).toList();
     }
@@ -126,7 +123,7 @@ public final class ClusterConverges {
         for (int partition = 0; partition < settled.partitions(); partition++) {
             List<NodeId> owners = new ArrayList<>(settled.owners(partition));
             owners.removeAll(cluster.pool().destroyed());
-            if (owners.isEmpty() || isMoving(partition)) {
+            if (owners.isEmpty()) {
                 continue;
             }
             NodeId first = owners.getFirst();
@@ -143,12 +140,6 @@ public final class ClusterConverges {
                 }
             }
         }
-    }
-
-    /** Anti-entropy leaves out a partition that a ring change moves, also while that waits for a dead member. */
-    private boolean isMoving(int partition) {
-        return cluster.serving().stream()
-                .anyMatch(process -> process.topology().quorums(partition).size() > 1);
     }
 
     private static SortedMap<Key, VersionSet> onlyIn(

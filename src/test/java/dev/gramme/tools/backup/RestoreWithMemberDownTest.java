@@ -2,6 +2,10 @@ package dev.gramme.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.cli.ExitStatus;
+import dev.gramme.cli.FakeNode.Reply;
+import dev.gramme.cli.Terminal;
+import dev.gramme.cli.Terminal.Run;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
@@ -12,7 +16,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import dev.gramme.cli.ExitStatus; import dev.gramme.cli.FakeNode.Reply; import dev.gramme.cli.Terminal; import dev.gramme.cli.Terminal.Run; 
 
 /** Restores a backup of one page through n1, which has one hint. */
 class RestoreWithMemberDownTest {
@@ -28,7 +31,9 @@ class RestoreWithMemberDownTest {
         second = new FakeBackupNode(1, 1);
         second.id = "n2";
         first.put("k");
-        assertThat(Terminal.run("backup", "--to", directory.toString(), "--url", first.url()).status()).isZero();
+        assertThat(Terminal.run("backup", "--to", directory.toString(), "--url", first.url())
+                        .status())
+                .isZero();
         first.format = 4;
         second.format = 4;
         first.hints.add(new Message.KeyState(Key.of("b", "k"), 0, VersionSet.EMPTY));
@@ -41,21 +46,25 @@ class RestoreWithMemberDownTest {
     }
 
     private void reportSecondDown(String ownerOfHint, int partitionsWithoutMajority) {
-        first.more = ",\"down\":[\"n2\"],\"hintsByOwner\":{\"" + ownerOfHint + "\":1},\"partitionsWithoutMajority\":" + partitionsWithoutMajority;
+        first.more = ",\"down\":[\"n2\"],\"hintsByOwner\":{\"" + ownerOfHint + "\":1},\"partitionsWithoutMajority\":"
+                + partitionsWithoutMajority;
     }
 
     private void listSecondAsUp() {
-        first.others = ",{\"id\":\"n2\",\"http\":\"" + second.url().substring("http://".length()) + "\",\"inRing\":true,\"liveness\":\"up\"}";
+        first.others = ",{\"id\":\"n2\",\"http\":\"" + second.url().substring("http://".length())
+                + "\",\"inRing\":true,\"liveness\":\"up\"}";
     }
 
     private Run restore(String... more) {
-        Stream<String> words = Stream.of("restore", "--from", directory.toString(), "--give-up", "0", "--url", first.url());
+        Stream<String> words =
+                Stream.of("restore", "--from", directory.toString(), "--give-up", "0", "--url", first.url());
         return Terminal.run(Stream.concat(words, Stream.of(more)).toArray(String[]::new));
     }
 
     private long pages(boolean areReadBack) {
         return Stream.concat(first.asked().stream(), second.asked().stream())
-                .filter(asked -> asked.uri().startsWith("/v1/restore") && asked.uri().contains("check=") == areReadBack)
+                .filter(asked ->
+                        asked.uri().startsWith("/v1/restore") && asked.uri().contains("check=") == areReadBack)
                 .count();
     }
 
@@ -94,7 +103,8 @@ class RestoreWithMemberDownTest {
     void it_sends_everything_again_if_a_member_dies_meanwhile() {
         reportSecondDown("n2", 0);
         listSecondAsUp();
-        second.override = asked -> asked.uri().equals("/v1/backup") && pages(false) > 0 ? Reply.problem(503, "not-ready", "failed") : null;
+        second.override = asked ->
+                asked.uri().equals("/v1/backup") && pages(false) > 0 ? Reply.problem(503, "not-ready", "failed") : null;
         Run run = restore();
         assertThat(run.status()).as(run.err()).isZero();
         assertThat(pages(false)).isEqualTo(2);
@@ -102,7 +112,8 @@ class RestoreWithMemberDownTest {
 
     @Test
     void a_new_name_that_cannot_be_listed_is_not_said_to_exist() {
-        first.override = asked -> asked.uri().startsWith("/v1/kv/copy?") ? Reply.problem(503, "unavailable", "failed") : null;
+        first.override =
+                asked -> asked.uri().startsWith("/v1/kv/copy?") ? Reply.problem(503, "unavailable", "failed") : null;
         assertThat(restore("--bucket", "b", "--as", "copy").err()).contains("can't tell whether bucket copy is in use");
     }
 }

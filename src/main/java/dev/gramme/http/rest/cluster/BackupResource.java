@@ -1,9 +1,5 @@
 package dev.gramme.http.rest.cluster;
 
-import java.util.Map;
-import java.util.TreeMap;
-import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.PartitionRoot;
 import dev.gramme.http.KeyPathFilter;
@@ -13,6 +9,8 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
@@ -38,7 +36,9 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -163,7 +163,9 @@ public class BackupResource {
         Map<String, Long> hints = new TreeMap<>();
         node.hints().forEach((owner, count) -> hints.put(owner.name(), count));
         ClusterView view = ring.view();
-        List<NodeId> down = view.topology().members().stream().filter(member -> !view.mayAnswer(member)).toList();
+        List<NodeId> down = view.topology().members().stream()
+                .filter(member -> !view.mayAnswer(member))
+                .toList();
         long withoutMajority = settled.owners().stream()
                 .filter(owners -> owners.stream().filter(view::mayAnswer).count() <= owners.size() / 2)
                 .count();
@@ -180,7 +182,10 @@ public class BackupResource {
                 /* roots= */ true,
                 /* leaves= */ true,
                 /* pages= */ true,
-                hints.values().stream().mapToLong(Long::longValue).sum(), hints, RingJson.names(down), (int) withoutMajority,
+                hints.values().stream().mapToLong(Long::longValue).sum(),
+                hints,
+                RingJson.names(down),
+                (int) withoutMajority,
                 backups.promisedFences(),
                 backups.restoreFences(),
                 /* keptKeys= */ true,

@@ -125,8 +125,9 @@ public final class RestorePlan {
             BucketProperties present = target.buckets().get(copy.bucket());
             Optional<Boolean> isTaken = present == null ? target.hasValues(copy.bucket()) : Optional.of(true);
             if (isTaken.isEmpty()) {
-                findings.differences.add("can't tell whether bucket " + copy.bucket() + " is in use, because it can't be"
-                        + " listed. Check that the access key may read it, and that no partition lacks owners: 'gramme doctor'");
+                findings.differences.add(
+                        "can't tell whether bucket " + copy.bucket() + " is in use, because it can't be"
+                                + " listed. Check that the access key may read it, and that no partition lacks owners: 'gramme doctor'");
             }
             isNameTaken = isTaken.orElse(false);
             copy(original, present == null ? copy : present, present == null);

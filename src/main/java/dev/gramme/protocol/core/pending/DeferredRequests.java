@@ -4,9 +4,12 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue for other nodes' requests to read a partition, for a transfer or for anti-entropy. Such background work is
@@ -53,6 +56,21 @@ public final class DeferredRequests<R extends Message.PartitionRequest> {
     /** Removes the first request. */
     public Deferred<R> removeFirst() {
         return held.sequencedValues().removeFirst();
+    }
+
+    /** Removes the first request whose budget is open; null if there is none. Each budget is asked once at most. */
+    public @Nullable Deferred<R> removeAdmitted(Function<Deferred<R>, BackgroundBudget> budgetOf, long nowNanos) {
+        List<BackgroundBudget> closed = new ArrayList<>();
+        for (Deferred<R> each : held.values()) {
+            BackgroundBudget budget = budgetOf.apply(each);
+            if (!closed.contains(budget)) {
+                if (budget.isOpen(nowNanos)) {
+                    return held.remove(new Slot(each.from(), each.request().partition()));
+                }
+                closed.add(budget);
+            }
+        }
+        return null;
     }
 
     /** Removes the requests that have waited for {@code ageNanos} or longer. */

@@ -20,10 +20,12 @@ import java.util.Set;
  * The rate never falls to zero, because postponed work piles up.
  *
  * <p><b>Baseline.</b> {@link SlowSamples} learns the usual latency while no background work runs. A node that has had
- * no such quiet time yet, such as one that joins a busy cluster, learns it while the rate is at its minimum.
+ * no such quiet time yet, such as one that joins a busy cluster, learns it while the rate is at its minimum. So does
+ * a node whose rate has stayed there for ten seconds, because something else must be slowing its clients down.
  *
  * <p><b>Fairness.</b> The budgets that are waiting get their slices round-robin, whatever their kind of work. A slice
- * is a fixed fraction of the rate, because a loop or a disk does nothing else while it handles one.
+ * is a fixed fraction of the rate, because a loop or a disk does nothing else while it handles one. Work that
+ * restores lost copies is paced separately, by the {@link RecoveryRate}.
  */
 public final class BackgroundController implements BackgroundAdmission {
     static final double IDLE_BYTES_PER_SECOND = 1 << 30;
@@ -48,13 +50,16 @@ public final class BackgroundController implements BackgroundAdmission {
     /** Without an answer for this time, there are no clients. */
     private static final long CLIENTS_GONE_NANOS = 2 * SECOND_NANOS;
 
+    /** After work has run near the lowest rate for this long, the usual latency is learned again. */
+    private static final long RELEARN_NANOS = 10 * SECOND_NANOS;
+
     /** Unused time that work may make up for, because it asks once a tick. */
     private static final long MAX_CREDIT_NANOS = SECOND_NANOS / 40;
 
     /** With this much unused time there is enough for all, so nobody waits for another one's next tick. */
     private static final long AMPLE_CREDIT_NANOS = MAX_CREDIT_NANOS / 2;
     /** The longest time that a loop or thread waits after a slice, however large that was. */
-    private static final long MAX_DEBT_NANOS = 2 * SECOND_NANOS;
+    static final long MAX_DEBT_NANOS = 2 * SECOND_NANOS;
 
     /**
      * Work whose steps are larger than a slice. It delays other work by one slice only, and waits out the rest, its
@@ -74,6 +79,10 @@ public final class BackgroundController implements BackgroundAdmission {
 
     private boolean isStarted;
     private final AdaptiveRate rate = new AdaptiveRate();
+    private final RecoveryRate recovery = new RecoveryRate();
+
+    /** Since when work has run near the lowest rate. */
+    private long nearFloorNanos;
 
     /** When the next slice of any budget may begin. Each slice moves it on by its size divided by the rate. */
     private long nextSliceNanos;
@@ -113,6 +122,7 @@ public final class BackgroundController implements BackgroundAdmission {
             isStarted = true;
             nextSliceNanos = nowNanos;
             judgedNanos = nowNanos;
+            nearFloorNanos = nowNanos;
             windowNanos = nowNanos;
             lastClientNanos = nowNanos - CLIENTS_GONE_NANOS;
         }
@@ -125,6 +135,8 @@ public final class BackgroundController implements BackgroundAdmission {
         boolean isQuiet = quietWindows == QUIET_WINDOWS && windowBytes < QUIET_BYTES;
         if (isQuiet || (!signal.isKnown() && rate.bytesPerSecond() == AdaptiveRate.MIN_BYTES_PER_SECOND)) {
             signal.learn(value);
+        } else if (windowNanos - nearFloorNanos >= RELEARN_NANOS) {
+            signal.relearn(value);
         } else {
             signal.learnBound(value);
         }
@@ -154,8 +166,12 @@ public final class BackgroundController implements BackgroundAdmission {
         }
         quietWindows = windowBytes < QUIET_BYTES ? Math.min(quietWindows + 1, QUIET_WINDOWS) : 0;
         windowBytes = 0;
-        if (quietWindows == QUIET_WINDOWS || !hasClients(windowNanos)) {
+        boolean isUnused = quietWindows == QUIET_WINDOWS || !hasClients(windowNanos);
+        if (isUnused) {
             rate.startAgain();
+        }
+        if (isUnused || rate.bytesPerSecond() >= 2 * AdaptiveRate.MIN_BYTES_PER_SECOND) {
+            nearFloorNanos = windowNanos;
         }
     }
 
@@ -201,18 +217,25 @@ public final class BackgroundController implements BackgroundAdmission {
     @Override
     public void chargeRead(BackgroundWork work, long bytes, long nowNanos) {
         start(nowNanos);
-        prepaidBytes[work.ordinal()] = Math.min(MAX_PREPAID_BYTES, prepaidBytes[work.ordinal()] + bytes);
         windowBytes += bytes;
-        delayAll(nanosFor(bytes, nowNanos), nowNanos);
+        if (!recovery.mayBeReading(work, nowNanos)) {
+            prepaidBytes[work.ordinal()] = Math.min(MAX_PREPAID_BYTES, prepaidBytes[work.ordinal()] + bytes);
+            nextSliceNanos = delayed(nextSliceNanos, nanosFor(bytes, nowNanos), nowNanos);
+        }
+    }
+
+    /** The size of the largest member sets the minimum rate of a recovery. */
+    public void setLargestMember(long storedBytes) {
+        recovery.setLargestMember(storedBytes);
     }
 
     private long nanosFor(long bytes, long nowNanos) {
         return (long) (bytes * (double) SECOND_NANOS / bytesPerSecond(nowNanos));
     }
 
-    private void delayAll(long nanos, long nowNanos) {
-        long from = Math.max(nextSliceNanos, nowNanos - MAX_CREDIT_NANOS);
-        nextSliceNanos = Math.min(nowNanos + MAX_DEBT_NANOS, from + nanos);
+    /** Returns when the next slice may begin, after one that was due at {@code dueNanos}. */
+    static long delayed(long dueNanos, long costNanos, long nowNanos) {
+        return Math.min(nowNanos + MAX_DEBT_NANOS, Math.max(dueNanos, nowNanos - MAX_CREDIT_NANOS) + costNanos);
     }
 
     /** The work of one kind in one loop or thread. */
@@ -273,8 +296,7 @@ public final class BackgroundController implements BackgroundAdmission {
 
         @Override
         public int sliceBytes(int mostBytes) {
-            int withClients = Math.min(MAX_SLICE_BYTES, (int) (rate.bytesPerSecond() / SLICES_A_SECOND));
-            return isAdaptive && hasClients(askedNanos) ? Math.min(mostBytes, withClients) : mostBytes;
+            return isAdaptive && hasClients(askedNanos) ? Math.min(mostBytes, sliceBytesWithClients()) : mostBytes;
         }
 
         @Override
@@ -289,9 +311,14 @@ public final class BackgroundController implements BackgroundAdmission {
             // any, is this budget's own debt.
             long nanos = nanosFor(usedBytes - prepaid, nowNanos);
             long ofAllNanos = OF_FILES.contains(work) ? Math.min(nanos, SECOND_NANOS / SLICES_A_SECOND) : nanos;
-            delayAll(ofAllNanos, nowNanos);
+            nextSliceNanos = delayed(nextSliceNanos, ofAllNanos, nowNanos);
             debtNanos = Math.min(MAX_DEBT_NANOS, debtNanos(nowNanos) + nanos - ofAllNanos);
             usedNanos = nowNanos;
+        }
+
+        @Override
+        public BackgroundBudget forRecovery() {
+            return isAdaptive ? new RecoveryBudget(this) : this;
         }
 
         /** How long it still waits for what it used beyond slices. */
@@ -302,6 +329,49 @@ public final class BackgroundController implements BackgroundAdmission {
         BackgroundStatistics.Work statistics(long nowNanos) {
             return new BackgroundStatistics.Work(slices, bytes, heldBack, isWaiting(nowNanos) ? 1 : 0);
         }
+    }
+
+    /** Counts in the statistics of the ordinary budget, but takes none of its turns. */
+    private final class RecoveryBudget implements BackgroundBudget {
+        private final LoopBudget ordinary;
+        private long askedNanos;
+
+        RecoveryBudget(LoopBudget ordinary) {
+            this.ordinary = ordinary;
+        }
+
+        @Override
+        public boolean isOpen(long nowNanos) {
+            askedNanos = nowNanos;
+            boolean isOpen = recovery.isOpen(ordinary.work, nowNanos);
+            isWorkHeldBack |= !isOpen;
+            ordinary.heldBack += isOpen ? 0 : 1;
+            return isOpen;
+        }
+
+        @Override
+        public int sliceBytes(int mostBytes) {
+            long withClients = Math.max(sliceBytesWithClients(), recovery.minSliceBytes());
+            return hasClients(askedNanos) ? (int) Math.min(mostBytes, withClients) : mostBytes;
+        }
+
+        @Override
+        public void used(long bytes, long nowNanos) {
+            used(bytes, 0, nowNanos);
+        }
+
+        @Override
+        public void used(long payloadBytes, long surchargeBytes, long nowNanos) {
+            long bytes = payloadBytes + surchargeBytes;
+            ordinary.slices++;
+            ordinary.bytes += bytes;
+            windowBytes += bytes;
+            recovery.used(ordinary.work, payloadBytes, nanosFor(bytes, nowNanos), nowNanos);
+        }
+    }
+
+    private int sliceBytesWithClients() {
+        return Math.min(MAX_SLICE_BYTES, (int) (rate.bytesPerSecond() / SLICES_A_SECOND));
     }
 
     /** The statistics at this moment. */

@@ -28,6 +28,9 @@ final class SlowSamples {
     private final double leastP99;
 
     private double p99;
+    /** The estimate before it was {@linkplain #relearn learned again}; otherwise infinite. */
+    private double earlierP99 = Double.POSITIVE_INFINITY;
+
     private int learnt;
     private boolean isFirstSeries = true;
     private int seriesSamples;
@@ -49,9 +52,15 @@ final class SlowSamples {
         addToSeries(sample);
     }
 
+    /** As {@link #learn}, during background work. This may be a spike, so upper bounds can take the rise back. */
+    void relearn(long sample) {
+        earlierP99 = Double.isFinite(earlierP99) ? earlierP99 : p99;
+        learn(sample);
+    }
+
     /** Adds a sample that background work may have slowed down, and that is thus only an upper bound. */
     void learnBound(long sample) {
-        if (isFirstSeries) {
+        if (isFirstSeries || p99 > earlierP99) {
             addToSeries(sample);
         }
     }
@@ -60,6 +69,11 @@ final class SlowSamples {
         seriesMax = Math.max(seriesMax, sample);
         if (++seriesSamples == (isFirstSeries ? FIRST_SERIES : MIN_SAMPLES)) {
             p99 = Math.max(leastP99, Math.min(p99, (double) seriesMax));
+            if (seriesMax <= SLOW_FACTOR * earlierP99) {
+                // No sample was slow by the earlier estimate, so a spike has ended.
+                p99 = Math.min(p99, earlierP99);
+                earlierP99 = Double.POSITIVE_INFINITY;
+            }
             isFirstSeries = false;
             seriesSamples = 0;
             seriesMax = 0;

@@ -1,12 +1,12 @@
 package dev.gramme.tools.backup.source;
 
-import java.util.Objects;
-import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -49,7 +49,9 @@ public record MemberPoll(Map<String, BackupOverview> answers) {
         for (BackupOverview member : answers.values()) {
             hints += member.hints();
             if (member.hintsByOwner() instanceof Map<String, Long> byOwner) {
-                hints -= dead.stream().mapToLong(id -> byOwner.getOrDefault(id, 0L)).sum();
+                hints -= dead.stream()
+                        .mapToLong(id -> byOwner.getOrDefault(id, 0L))
+                        .sum();
             }
         }
         return hints;
@@ -58,7 +60,6 @@ public record MemberPoll(Map<String, BackupOverview> answers) {
     /** Whether most owners of each partition are running. */
     public boolean haveMajorities() {
         return dead().isEmpty()
-                || answers.values().stream()
-                        .anyMatch(member -> Objects.equals(member.partitionsWithoutMajority(), 0));
+                || answers.values().stream().anyMatch(member -> Objects.equals(member.partitionsWithoutMajority(), 0));
     }
 }

@@ -333,4 +333,35 @@ class BackgroundControllerTest {
     private long bytes(BackgroundWork work) {
         return controller.statistics(machine.now()).work().get(work).bytes();
     }
+
+    @Test
+    void the_rate_leaves_its_floor_if_clients_have_become_slower_for_a_reason_of_their_own() {
+        machine.clients(300, 0).room(1L << 40).pass(60);
+        machine.pass(1, transfer);
+        machine.clients(300, 0.9).pass(8, transfer);
+        assertTrue(rate() < 2 * AdaptiveRate.MIN_BYTES_PER_SECOND, "it is " + rate());
+        machine.pass(30, transfer);
+        assertTrue(rate() > 8 * AdaptiveRate.MIN_BYTES_PER_SECOND, "it is " + rate());
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1L << 40})
+    void a_recovery_gets_its_minimum_of_payload_at_any_latency_and_takes_nothing_from_other_work(long largestMember) {
+        controller.setLargestMember(largestMember);
+        BackgroundBudget budget = controller.of(BackgroundWork.RANGES_TAKEN).forRecovery();
+        LongConsumer recovery = now -> {
+            controller.observe(LatencySignal.GETS, 600 * MILLI, now);
+            if (budget.isOpen(now)) {
+                int payload = budget.sliceBytes(SLICE);
+                controller.chargeRead(BackgroundWork.RANGES_TAKEN, payload, now);
+                budget.used(payload, 9L * payload, now);
+            }
+        };
+
+        long ofOthers = machine.pass(30, recovery, transfer);
+
+        double minimum = Math.max(2 << 20, largestMember / (8 * 3_600.0));
+        assertEquals(minimum, bytes(BackgroundWork.RANGES_TAKEN) / 10.0 / 30, 0.1 * minimum);
+        assertTrue(ofOthers > 0.9 * 30 * AdaptiveRate.MIN_BYTES_PER_SECOND, ofOthers + " bytes");
+    }
 }
