@@ -47,6 +47,7 @@ groups:
         expr: |
           sum by (job) (rate(gramme_request_endings_total{ending=~"failed|indeterminate"}[5m]))
           / sum by (job) (rate(gramme_request_endings_total[5m])) > 0.01
+          or sum by (job) (rate(gramme_operations_failed_total[5m])) / sum by (job) (rate(gramme_operations_total[5m])) > 0.01
         for: 5m
         labels: {severity: critical}
         annotations:

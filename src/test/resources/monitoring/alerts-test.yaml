@@ -88,12 +88,18 @@ tests:
       - {series: 'gramme_request_endings_total{job="gramme-healthy",instance="a",ending="rejected"}', values: 0+3000x120}
       - {series: 'gramme_request_endings_total{job="gramme-healthy",instance="a",ending="failed"}', values: 0+30x120}
       - {series: 'gramme_request_endings_total{job="gramme-healthy",instance="a",ending="indeterminate"}', values: 0+0x120}
+      - {series: 'gramme_operations_total{job="gramme-batches",instance="a"}', values: 0+6000x120}
+      - {series: 'gramme_operations_failed_total{job="gramme-batches",instance="a"}', values: 0+84x120}
     alert_rule_test:
       - {alertname: GrammeRequestsFailing, eval_time: 4m}
       - alertname: GrammeRequestsFailing
         eval_time: 25m
         exp_alerts:
           - exp_labels: {severity: critical, job: gramme}
+            exp_annotations:
+              summary: More than 1% of requests fail
+              runbook_url: docs/alerts.md#requests-failing
+          - exp_labels: {severity: critical, job: gramme-batches}
             exp_annotations:
               summary: More than 1% of requests fail
               runbook_url: docs/alerts.md#requests-failing

@@ -19,6 +19,7 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.impl.Http1xOrH2CHandler;
 import io.vertx.core.impl.VertxInternal;
 import jakarta.enterprise.event.ObservesAsync;
+import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 
 /**
@@ -37,6 +38,12 @@ public class CleartextUpgrades implements HttpServerOptionsCustomizer {
     /** The name of Vert.x's handler for upgrades. */
     private static final String UPGRADER = "h2c";
 
+    private final Provider<OperationOutcomes> outcomes;
+
+    CleartextUpgrades(Provider<OperationOutcomes> outcomes) {
+        this.outcomes = outcomes;
+    }
+
     /** In HTTP/2 the path counts as a header, so the limit for headers must leave room for it. */
     @Override
     public void customizeHttpServer(HttpServerOptions options) {
@@ -52,7 +59,7 @@ public class CleartextUpgrades implements HttpServerOptionsCustomizer {
         watchListeners(vertx);
     }
 
-    private static void watchListeners(Vertx vertx) {
+    private void watchListeners(Vertx vertx) {
         for (EventExecutor acceptor : ((VertxInternal) vertx).getAcceptorEventLoopGroup()) {
             acceptor.execute(() -> ((SingleThreadEventLoop) acceptor)
                     .registeredChannelsIterator()
@@ -65,10 +72,10 @@ public class CleartextUpgrades implements HttpServerOptionsCustomizer {
         }
     }
 
-    private static final class NewConnections extends ChannelInboundHandlerAdapter {
+    private final class NewConnections extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object connection) {
-            ((Channel) connection).pipeline().addFirst(new OversizedHeads.Installer(), new FirstBytes());
+            ((Channel) connection).pipeline().addFirst(new OversizedHeads(outcomes).new Installer(), new FirstBytes());
             context.fireChannelRead(connection);
         }
     }

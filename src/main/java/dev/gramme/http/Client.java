@@ -84,6 +84,10 @@ public final class Client {
         return name;
     }
 
+    String described() {
+        return described;
+    }
+
     /** Limits the lines that this client's refused requests add to the audit log. */
     RefusalBudget refusals() {
         return refusals;

@@ -26,10 +26,13 @@ public class ConnectionReserve {
     private final AttributeKey<Boolean> counted = AttributeKey.valueOf("gramme.counted");
     private final AtomicInteger ofClients = new AtomicInteger();
     private final int mostOfClients;
+    private final OperationOutcomes outcomes;
 
-    public ConnectionReserve(@ConfigProperty(name = "quarkus.http.limits.max-connections") int most) {
+    public ConnectionReserve(
+            @ConfigProperty(name = "quarkus.http.limits.max-connections") int most, OperationOutcomes outcomes) {
         // An operator may allow only a few connections.
         this.mostOfClients = most - Math.min(RESERVED, most / 10);
+        this.outcomes = outcomes;
     }
 
     void registerMetrics(@Observes StartupEvent started, NodeMetrics metrics) {
@@ -59,7 +62,7 @@ public class ConnectionReserve {
         if (http.request().version() != HttpVersion.HTTP_2) {
             http.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
-        ProblemReply.send(
+        outcomes.refuse(
                 ProblemKind.OVERLOADED.failed("this node has " + mostOfClients + " connections, which is the limit"),
                 http);
     }

@@ -24,9 +24,11 @@ public class KeyPathFilter {
     private static final String PLACEHOLDER = "-";
 
     private final RestLimits limits;
+    private final OperationOutcomes outcomes;
 
-    public KeyPathFilter(RestLimits limits) {
+    public KeyPathFilter(RestLimits limits, OperationOutcomes outcomes) {
         this.limits = limits;
+        this.outcomes = outcomes;
     }
 
     void registerFilter(@Observes Filters filters) {
@@ -35,7 +37,7 @@ public class KeyPathFilter {
 
     /** Answers failures outside the resources with a problem too, for example a path that no router can decode. */
     void registerFailureHandler(@Observes Router router) {
-        router.route().order(Integer.MAX_VALUE - 1).failureHandler(KeyPathFilter::answerFailure);
+        router.route().order(Integer.MAX_VALUE - 1).failureHandler(this::answerFailure);
     }
 
     /** The bucket and the key of this request; null if its path names none. */
@@ -73,7 +75,7 @@ public class KeyPathFilter {
                 KeyPath.checkEscapes(uri);
             }
         } catch (ProblemException e) {
-            ProblemReply.send(e, http);
+            outcomes.refuse(e, http);
             return;
         }
         if (path == null) {
@@ -93,7 +95,7 @@ public class KeyPathFilter {
         }
     }
 
-    private static void answerFailure(RoutingContext http) {
+    private void answerFailure(RoutingContext http) {
         if (http.response().headWritten()) {
             http.next();
             return;
@@ -107,6 +109,6 @@ public class KeyPathFilter {
                         uri)
                 : ProblemReply.of(
                         http.failure() == null ? new IllegalStateException("status " + status) : http.failure(), uri);
-        reply.writeTo(http.response());
+        outcomes.counted(reply, http).writeTo(http.response());
     }
 }

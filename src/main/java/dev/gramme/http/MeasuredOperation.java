@@ -31,4 +31,12 @@ public enum MeasuredOperation {
     String tag() {
         return name().toLowerCase(Locale.ROOT);
     }
+
+    /** Whether it should never take a second. */
+    boolean isBrief() {
+        return switch (this) {
+            case GET, HEAD, PUT, POST, DELETE, PATCH, RENEW, DYNAMODB -> true;
+            default -> false;
+        };
+    }
 }

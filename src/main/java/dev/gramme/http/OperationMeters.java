@@ -20,9 +20,6 @@ final class OperationMeters {
         200_000, 500_000, 1_000_000, 2_000_000, 5_000_000
     };
 
-    /** A client that disconnects sooner has probably got its answer from another node. */
-    private static final long MIN_ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final String operation;
     private final Timer timer;
     private final Counter abandoned;
@@ -60,7 +57,7 @@ final class OperationMeters {
         timer.record(nanos, TimeUnit.NANOSECONDS);
         if (reply != null) {
             endings[reply.ending().ordinal()].increment();
-        } else if (nanos > MIN_ABANDONED_NANOS) {
+        } else if (nanos > OperationOutcomes.SLOW_NANOS) {
             abandoned.increment();
         }
     }

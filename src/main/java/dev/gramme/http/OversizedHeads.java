@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponseEncoder;
+import jakarta.inject.Provider;
 
 /**
  * Adds a problem to the empty 414 or 431 with which Vert.x refuses an HTTP/1 request whose URL or headers are too long.
@@ -20,14 +21,20 @@ final class OversizedHeads extends ChannelOutboundHandlerAdapter {
     /** The name of the handler with which Vert.x completes the pipeline of any protocol. */
     private static final String LAST_HANDLER = "handler";
 
+    private final Provider<OperationOutcomes> outcomes;
+
+    OversizedHeads(Provider<OperationOutcomes> outcomes) {
+        this.outcomes = outcomes;
+    }
+
     /** Waits at the front of a new connection until its protocol is known. A head this long takes several reads. */
-    static final class Installer extends ChannelInboundHandlerAdapter {
+    final class Installer extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
             ChannelPipeline pipeline = context.pipeline();
             ChannelHandlerContext encoder = pipeline.context(HttpResponseEncoder.class);
             if (encoder != null) {
-                pipeline.addAfter(encoder.name(), null, new OversizedHeads());
+                pipeline.addAfter(encoder.name(), null, OversizedHeads.this);
             }
             if (encoder != null || pipeline.get(LAST_HANDLER) != null) {
                 pipeline.remove(this);
@@ -48,10 +55,11 @@ final class OversizedHeads extends ChannelOutboundHandlerAdapter {
         }
     }
 
-    private static FullHttpResponse explained(FullHttpResponse empty) {
+    private FullHttpResponse explained(FullHttpResponse empty) {
         Problem problem = empty.status().code() == 414
                 ? Problem.of(ProblemKind.URL_TOO_LONG, "the request line has more than 16 KiB")
                 : Problem.of(ProblemKind.HEADERS_TOO_LARGE, "the headers have more than 32 KiB together");
+        outcomes.get().unreadable(problem);
         Reply reply = ProblemReply.of(problem.withOutcome(Problem.FAILED), "/");
         FullHttpResponse response = new DefaultFullHttpResponse(
                 empty.protocolVersion(),

@@ -1,6 +1,8 @@
 package dev.gramme.http;
 
 import dev.gramme.model.request.Failure;
+import dev.gramme.runtime.failures.Explained;
+import dev.gramme.runtime.failures.FailureType;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -45,5 +47,14 @@ public record Problem(
     /** An exception that ends the request with this problem. */
     public ProblemException toException() {
         return new ProblemException(this);
+    }
+
+    /** Returns this problem for the doctor; null if it is an expected answer. */
+    public @Nullable Explained explained() {
+        if (kind.isExpected()) {
+            return null;
+        }
+        FailureType type = new FailureType(kind.title(), kind.remedy(), kind.status() < 500);
+        return new Explained(type, detail, hint.equals(kind.hint()) ? kind.remedy() : hint);
     }
 }

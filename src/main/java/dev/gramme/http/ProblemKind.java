@@ -180,6 +180,39 @@ public enum ProblemKind {
         return hint;
     }
 
+    /** The hint for an operator, where the client can only retry or ask for help. */
+    public String remedy() {
+        return switch (this) {
+            case NO_VALID_KEY ->
+                "Give the application valid credentials. Its secret may have expired, or been rotated or removed.";
+            case RIGHT_MISSING -> "Correct the application, or give it a key with this permission: `gramme key add`.";
+            case TOO_MANY_REQUESTS -> "Slow the application down, or give it a key with a higher rate limit.";
+            case OVERLOADED -> "Reduce the load, or add nodes or `--memory`. `gramme top` shows where the load goes.";
+            case UNAVAILABLE ->
+                "Bring back the members that are away or full, or lower the r or w of the bucket or request.";
+            case INDETERMINATE, TIMEOUT ->
+                "Look for a slow or unreachable member with `gramme top`, or allow a longer timeout.";
+            case DATA_LOST -> "Bring back an intact owner, restore a backup, or run `gramme accept-loss`.";
+            default -> hint;
+        };
+    }
+
+    /** Whether correct applications and tools get it from a healthy cluster, so that it is no failure. */
+    public boolean isExpected() {
+        return switch (this) {
+            case KEY_NOT_FOUND,
+                    NO_SUCH_RESOURCE,
+                    NO_SUCH_NODE,
+                    PRECONDITION_FAILED,
+                    TRANSACTION_REFUSED,
+                    VALUE_NOT_KEPT,
+                    LATE_ATTEMPT,
+                    NOT_OWNER,
+                    PARTITION_LACKING -> true;
+            default -> false;
+        };
+    }
+
     public String type() {
         return "urn:gramme:problem:" + name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

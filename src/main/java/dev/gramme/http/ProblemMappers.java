@@ -2,6 +2,7 @@ package dev.gramme.http;
 
 import dev.gramme.http.access.Routes;
 import io.vertx.ext.web.RoutingContext;
+import jakarta.inject.Singleton;
 import jakarta.ws.rs.NotFoundException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -12,9 +13,16 @@ import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
  * Turns the exceptions that reach the REST framework, such as its own for an unknown path or method, into
  * {@link Problem} answers, so that all errors have one format.
  */
+@Singleton
 public final class ProblemMappers {
     /** The framework does not tell which methods a path has, but RFC 9110, section 15.5.6, asks for them. */
     private static final Routes ROUTES = new Routes();
+
+    private final OperationOutcomes outcomes;
+
+    public ProblemMappers(OperationOutcomes outcomes) {
+        this.outcomes = outcomes;
+    }
 
     @ServerExceptionMapper
     public Response notFound(NotFoundException failure, RoutingContext http) {
@@ -34,12 +42,13 @@ public final class ProblemMappers {
         if (status == 405) {
             problem = problem.withHeader(HttpHeaders.ALLOW, ROUTES.allowedMethods(http.normalizedPath()));
         }
-        return ProblemReply.of(problem, uri).toResponse();
+        return outcomes.counted(ProblemReply.of(problem, uri), http).toResponse();
     }
 
     @ServerExceptionMapper
     public Response unexpected(Throwable failure, RoutingContext http) {
-        return ProblemReply.of(failure, KeyPathFilter.uri(http)).toResponse();
+        return outcomes.counted(ProblemReply.of(failure, KeyPathFilter.uri(http)), http)
+                .toResponse();
     }
 
     static Problem problemOfStatus(int status, String detail) {

@@ -40,7 +40,7 @@ public final class ProblemReply {
             json.put("outcome", problem.outcome());
         }
         extensions.forEach(json::put);
-        Reply reply = Reply.of(kind.status(), ending(problem))
+        Reply reply = Reply.of(kind.status(), ending(problem), problem.explained())
                 .body(TYPE, json.toBuffer().getBytes())
                 // The next request may succeed, so no cache may repeat this answer.
                 .header("Cache-Control", "no-store")
@@ -60,7 +60,7 @@ public final class ProblemReply {
         return of(problemOf(failure, uri), uri);
     }
 
-    /** Answers a request that reaches no resource, and ignores its body. */
+    /** Answers a request that reaches no resource, and ignores its body. It does not count as a failure. */
     public static void send(Throwable refusal, RoutingContext http) {
         RequestBody.discard(http.request());
         of(refusal, KeyPathFilter.uri(http)).writeTo(http.response());

@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.runtime.failures.Explained;
 import io.netty.buffer.Unpooled;
 import io.netty.util.AsciiString;
 import io.vertx.core.Future;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * An HTTP answer: a status, headers, and perhaps a body. It is not thread-safe: one thread builds it and writes it
  * once.
  */
-public final class Reply {
+public sealed class Reply {
     /** How a request ended. The names are values of the label {@code ending} of the request metrics. */
     public enum Ending {
         OK,
@@ -56,6 +57,31 @@ public final class Reply {
 
     public static Reply of(int status, Ending ending) {
         return new Reply(status, ending);
+    }
+
+    /** @param failure null if the error is an expected answer */
+    public static Reply of(int status, Ending ending, @Nullable Explained failure) {
+        return failure == null ? of(status, ending) : new Failed(status, ending, failure);
+    }
+
+    /** A subclass, so that the field costs a success nothing. */
+    private static final class Failed extends Reply {
+        private final Explained failure;
+
+        Failed(int status, Ending ending, Explained failure) {
+            super(status, ending);
+            this.failure = failure;
+        }
+
+        @Override
+        public Explained failure() {
+            return failure;
+        }
+    }
+
+    /** Null for a success or an expected answer, such as 404. */
+    public @Nullable Explained failure() {
+        return null;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.gramme.http;
 
 import dev.gramme.http.tracing.RequestSpans;
+import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.traffic.RequestTrace;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.smallrye.mutiny.Uni;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *       and releases it in the end;
  *   <li>enforces the rate limits of the request's {@link Client};
  *   <li>turns every failure into an error answer ({@link Problem});
- *   <li>records the histogram {@code gramme.request} and the counter {@code gramme.request.endings};
+ *   <li>records the histogram {@code gramme.request}, the counter {@code gramme.request.endings} and the
+ *       {@link OperationOutcomes};
  *   <li>traces the request, for the slow log and for OpenTelemetry.
  * </ul>
  *
@@ -39,24 +41,31 @@ public class RequestRunner {
     private final Map<String, OperationMeters> dynamoDbMeters = new ConcurrentHashMap<>();
     private final MeterRegistry registry;
     private final RequestSpans spans;
+    private final OperationOutcomes outcomes;
 
     private final AuditLog auditLog;
     private final BodyMemory bodyMemory;
 
     @Inject
-    RequestRunner(MeterRegistry registry, AuditLog auditLog, RequestSpans spans) {
-        this(registry, auditLog, new BodyMemory(Runtime.getRuntime().maxMemory() / 8), spans);
+    RequestRunner(MeterRegistry registry, AuditLog auditLog, RequestSpans spans, OperationOutcomes outcomes) {
+        this(registry, auditLog, new BodyMemory(Runtime.getRuntime().maxMemory() / 8), spans, outcomes);
     }
 
     public RequestRunner(MeterRegistry registry, AuditLog auditLog) {
-        this(registry, auditLog, RequestSpans.off());
+        this(registry, auditLog, RequestSpans.off(), new OperationOutcomes(new LoadMeters(registry)));
     }
 
-    public RequestRunner(MeterRegistry registry, AuditLog auditLog, BodyMemory bodyMemory) {
-        this(registry, auditLog, bodyMemory, RequestSpans.off());
+    public RequestRunner(MeterRegistry registry, AuditLog auditLog, BodyMemory bodyMemory, OperationOutcomes outcomes) {
+        this(registry, auditLog, bodyMemory, RequestSpans.off(), outcomes);
     }
 
-    private RequestRunner(MeterRegistry registry, AuditLog auditLog, BodyMemory bodyMemory, RequestSpans spans) {
+    private RequestRunner(
+            MeterRegistry registry,
+            AuditLog auditLog,
+            BodyMemory bodyMemory,
+            RequestSpans spans,
+            OperationOutcomes outcomes) {
+        this.outcomes = outcomes;
         this.spans = spans;
         this.bodyMemory = bodyMemory;
         this.auditLog = auditLog;
@@ -185,6 +194,7 @@ public class RequestRunner {
             own.record(now - trace.beganNanos(), reply);
             measured = own;
         }
+        outcomes.requestEnded(operation, http, trace, reply, now - trace.beganNanos());
         if (reply == null) {
             trace.abandoned(now);
         }

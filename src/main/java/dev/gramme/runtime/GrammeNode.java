@@ -9,6 +9,7 @@ import dev.gramme.runtime.beans.Doctor;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.runtime.doctor.LastFindings;
 import dev.gramme.runtime.doctor.LocalDetails;
 import dev.gramme.runtime.doctor.LocalUpkeep;
 import dev.gramme.runtime.follow.FollowLoop;
@@ -59,6 +60,7 @@ public class GrammeNode implements LocalNode {
     private final Vertx vertx;
     private final NodeMetrics metrics;
     private final LoadMeters loadMeters;
+    private final LastFindings lastFindings;
     private final NodeCertificates certificates;
     private final RecentLog recentLog = new RecentLog();
 
@@ -81,7 +83,9 @@ public class GrammeNode implements LocalNode {
             LoadMeters loadMeters,
             NodeCertificates certificates,
             Event<FollowedChange> followedChanges,
-            Instance<Doctor> doctor) {
+            Instance<Doctor> doctor,
+            LastFindings lastFindings) {
+        this.lastFindings = lastFindings;
         this.doctor = doctor;
         this.followedChanges = followedChanges;
         this.config = config;
@@ -129,6 +133,7 @@ public class GrammeNode implements LocalNode {
         parts.reports.provide(LocalDetails.SETTINGS, () -> LocalDetails.settingsOf(started.id(), config));
         parts.reports.provide(
                 LocalUpkeep.TOPIC, () -> LocalUpkeep.of(started.id(), parts.backupAge.last(), certificates.expiries()));
+        lastFindings.share();
         HistoryRecorder recorder = new HistoryRecorder(
                 this,
                 parts.control,

@@ -181,6 +181,7 @@ final class NodeParts {
         MachineSensors machine = new MachineSensors(
                 HostAndPort.parse(http).port(), peerBridge.transport().port(), storageWatch::inodes);
         vitals = new NodeSensors(control, loops, storage, loadMeters)
+                .withPurges(settings.collectAfterMillis())
                 .watch(
                         settings.self(),
                         environment.readers(),

@@ -209,7 +209,7 @@ final class RunningNode {
                 parts.antiEntropy.purges(),
                 problems,
                 parts.backupAge.last(),
-                parts.vitals.latest());
+                parts.vitals);
     }
 
     Optional<String> loneWarning() {

@@ -66,7 +66,7 @@ export async function request(path, { method = 'GET', json, signal, headers: mor
   const secret = sessionStorage.getItem(SECRET);
   const headers = {
     // With this header the node does not make the browser ask for a password by itself.
-    'X-Requested-With': 'XMLHttpRequest',
+    'X-Requested-With': 'gramme-console',
     ...(secret === null ? {} : { Authorization: `Bearer ${secret}` }),
     ...(json === undefined ? {} : { 'Content-Type': 'application/json' }),
     ...more,

@@ -7,6 +7,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.testing.Outcomes;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
@@ -41,7 +42,7 @@ class BodyMemoryTest {
 
     @BeforeEach
     void start() {
-        RequestRunner runner = new RequestRunner(new SimpleMeterRegistry(), new AuditLog(), memory);
+        RequestRunner runner = new RequestRunner(new SimpleMeterRegistry(), new AuditLog(), memory, Outcomes.unread());
         Router router = Router.router(vertx);
         router.route()
                 .handler(http -> runner.run(

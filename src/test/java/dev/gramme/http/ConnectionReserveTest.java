@@ -2,6 +2,7 @@ package dev.gramme.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gramme.testing.Outcomes;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,7 +22,7 @@ class ConnectionReserveTest {
 
     @Test
     void probes_find_a_connection_when_clients_use_all_others() throws Exception {
-        ConnectionReserve reserve = new ConnectionReserve(1);
+        ConnectionReserve reserve = new ConnectionReserve(1, Outcomes.unread());
         try (HttpClient first = client();
                 HttpClient second = client();
                 FilteredServer server = new FilteredServer(reserve::registerFilter)) {
@@ -34,7 +35,7 @@ class ConnectionReserveTest {
 
     @Test
     void clients_are_served_if_the_operator_allows_few_connections() throws Exception {
-        ConnectionReserve reserve = new ConnectionReserve(ConnectionReserve.RESERVED);
+        ConnectionReserve reserve = new ConnectionReserve(ConnectionReserve.RESERVED, Outcomes.unread());
         try (HttpClient client = client();
                 FilteredServer server = new FilteredServer(reserve::registerFilter)) {
             assertEquals(200, status(client, server, "/v1/cluster/members"));
@@ -43,7 +44,7 @@ class ConnectionReserveTest {
 
     @Test
     void a_refused_client_that_sends_a_large_value_can_read_the_answer() throws Exception {
-        ConnectionReserve reserve = new ConnectionReserve(1);
+        ConnectionReserve reserve = new ConnectionReserve(1, Outcomes.unread());
         try (HttpClient first = client();
                 HttpClient second = client();
                 FilteredServer server = new FilteredServer(reserve::registerFilter)) {

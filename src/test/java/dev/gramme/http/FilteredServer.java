@@ -1,6 +1,7 @@
 package dev.gramme.http;
 
 import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.testing.Outcomes;
 import io.quarkus.vertx.http.runtime.filters.Filter;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.Vertx;
@@ -28,7 +29,8 @@ public final class FilteredServer implements AutoCloseable {
 
     public FilteredServer(HttpServerOptions options, Consumer<Filters> others) {
         Filters filters = new Filters();
-        new KeyPathFilter(new RestLimits(new NodeConfig(setting -> Optional.empty()), null)).registerFilter(filters);
+        new KeyPathFilter(new RestLimits(new NodeConfig(setting -> Optional.empty()), null), Outcomes.unread())
+                .registerFilter(filters);
         others.accept(filters);
         Router router = Router.router(vertx);
         filters.getFilters().stream()

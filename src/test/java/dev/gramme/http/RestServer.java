@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.http.dynamodb.DynamoDbServer;
 import dev.gramme.runtime.InProcessNode;
 import dev.gramme.runtime.settings.NodeConfig;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -41,13 +42,24 @@ public final class RestServer implements AutoCloseable {
         node = new InProcessNode(config, address, vertx, meters);
         node.awaitReady();
         RestApi api = new RestApi(
-                config, node, meters, node, node.bulkDeletes(), node.traffic(), node.antiEntropy(), node.backups());
+                config,
+                node,
+                meters,
+                node,
+                node.bulkDeletes(),
+                node.traffic(),
+                node.antiEntropy(),
+                node.backups(),
+                node.reports());
         api.addFilters(router);
         router.route().handler(http -> {
             Optional.ofNullable(client).ifPresent(sender -> sender.sent(http));
             http.next();
         });
         api.addRoutes(router);
+        if (flags.containsKey("dynamodb")) {
+            DynamoDbServer.addRoute(router, config, node);
+        }
     }
 
     /** Returns the value of one of the node's counters. */

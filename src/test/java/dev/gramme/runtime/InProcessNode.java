@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.runtime.beans.AccessKeys;
@@ -10,6 +11,7 @@ import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.Changes;
+import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.beans.ClusterTraffic;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;
@@ -45,6 +47,7 @@ import org.awaitility.Awaitility;
 /** A real node in the test's JVM, without Quarkus. It offers the parts that {@link NodeBeans} offers in a server. */
 public final class InProcessNode implements LocalNode, ServingNode, AutoCloseable {
     private final NodeConfig config;
+    private final LoadMeters loadMeters;
     private final RunningNode node;
     private final long startedNanos = System.nanoTime();
     private final List<String> stopReasons = new CopyOnWriteArrayList<>();
@@ -57,13 +60,14 @@ public final class InProcessNode implements LocalNode, ServingNode, AutoCloseabl
     /** @param http the address that the node announces for its HTTP API, host:port */
     public InProcessNode(NodeConfig config, String http, Vertx vertx, MeterRegistry meters) {
         this.config = config;
+        loadMeters = new LoadMeters(meters);
         node = RunningNode.start(
                 ServerSettings.of(config, http),
                 http,
                 new NodeCertificates(config),
                 vertx,
                 new NodeMetrics(meters),
-                new LoadMeters(meters),
+                loadMeters,
                 (reason, cause) -> stopReasons.add(reason + ": " + cause));
     }
 
@@ -110,6 +114,15 @@ public final class InProcessNode implements LocalNode, ServingNode, AutoCloseabl
     @Override
     public RequestCoordinator coordinator() {
         return node.parts.loops;
+    }
+
+    @Override
+    public OperationOutcomes outcomes() {
+        return new OperationOutcomes(loadMeters);
+    }
+
+    public ClusterReports reports() {
+        return node.parts.reports;
     }
 
     public ClusterTraffic traffic() {

@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.Changes;
@@ -7,6 +8,7 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.beans.TransactionCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
+import dev.gramme.testing.Outcomes;
 
 /** The beans through which the front ends read and write data, of a real node or a simulated one. */
 public interface ServingNode {
@@ -23,4 +25,8 @@ public interface ServingNode {
     TransactionCoordinator transactions();
 
     Changes changes();
+
+    default OperationOutcomes outcomes() {
+        return Outcomes.unread();
+    }
 }

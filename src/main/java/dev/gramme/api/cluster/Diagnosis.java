@@ -3,6 +3,7 @@ package dev.gramme.api.cluster;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The problems of a cluster, and their remedies. */
@@ -52,5 +53,15 @@ public record Diagnosis(
 
     public boolean needsAttention() {
         return findings.stream().anyMatch(finding -> !finding.level().equals("info"));
+    }
+
+    /** Returns the same findings with other advice. */
+    public Diagnosis withAdvice(Function<Finding, String> advice) {
+        return new Diagnosis(
+                seenBy,
+                findings.stream()
+                        .map(each -> new Finding(each.rule, each.level, each.nodes, each.title, advice.apply(each)))
+                        .toList(),
+                links);
     }
 }

@@ -5,6 +5,7 @@ import dev.gramme.http.AuditLog;
 import dev.gramme.http.Client;
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
@@ -29,6 +30,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.security.cert.CertificateException;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
@@ -70,12 +72,19 @@ public class AccessFilter {
     /** An index of the access keys, which is rebuilt when they have changed; null before its first use. */
     private volatile @Nullable Clients clients;
 
+    private final OperationOutcomes outcomes;
+
     public AccessFilter(
-            AccessKeys keys, IdentityProvider identityProvider, ClientCertificates certificates, AuditLog auditLog) {
+            AccessKeys keys,
+            IdentityProvider identityProvider,
+            ClientCertificates certificates,
+            AuditLog auditLog,
+            OperationOutcomes outcomes) {
         this.keys = keys;
         this.identityProvider = identityProvider;
         this.certificates = certificates;
         this.auditLog = auditLog;
+        this.outcomes = outcomes;
     }
 
     void registerFilter(@Observes Filters filters) {
@@ -119,7 +128,10 @@ public class AccessFilter {
         if ((isForDynamoDb(http) && !isRead(http.request()))
                 || (route != null && route.need(http.request().method().name()) == Need.NOTHING)) {
             http.next();
+        } else if (KeyPathFilter.find(http) != null || !isRead(http.request())) {
+            outcomes.refuse(starting, http);
         } else {
+            // Tools poll a starting node, which is no failure.
             ProblemReply.send(starting, http);
         }
     }
@@ -259,7 +271,7 @@ public class AccessFilter {
             auditLog.logRefusal(
                     http, refusal.problem().kind().status(), refusal.problem().detail());
         }
-        ProblemReply.send(failure, http);
+        outcomes.refuse(failure, http);
     }
 
     private static ProblemException undecided(KeyComparison compared) {
@@ -292,6 +304,9 @@ public class AccessFilter {
         }
         Client client = byHeader(header, known, wallMillis);
         if (client == null) {
+            Optional.ofNullable(Credentials.secret(header))
+                    .map(secret -> known.keyOf(SecretText.hash(secret)))
+                    .ifPresent(name -> OperationOutcomes.claimsKey(http, name));
             throw noValidKey("the request has no valid key", INVALID, http);
         }
         return client;
@@ -335,10 +350,12 @@ public class AccessFilter {
             // The console asks this to learn whether it needs a key, which is no attempt to get in.
             boolean isInquiry = why.problem().detail().equals(NO_KEY)
                     && http.normalizedPath().equals(Routes.WHOAMI);
-            if (why.problem().kind() == ProblemKind.NO_VALID_KEY && !isInquiry) {
+            if (isInquiry) {
+                ProblemReply.send(why, http);
+            } else if (why.problem().kind() == ProblemKind.NO_VALID_KEY) {
                 refuse(http, why);
             } else {
-                ProblemReply.send(why, http);
+                outcomes.refuse(why, http);
             }
         });
     }

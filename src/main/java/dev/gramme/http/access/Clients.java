@@ -167,4 +167,11 @@ final class Clients {
                         grants.stream().mapToLong(Grant::endsMillis).min().orElse(Grant.NEVER)));
         return client;
     }
+
+    /** Returns the name of the key with this secret, even if either has expired; null if there is none. */
+    @Nullable
+    String keyOf(Bytes hash) {
+        Entry found = bySecret.get(hash);
+        return found == null ? null : found.key().name();
+    }
 }

@@ -4,6 +4,7 @@ import dev.gramme.http.KeyPath;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -179,6 +180,12 @@ public final class Routes {
             end = path.indexOf('/', end + 1);
         }
         return end < 0 ? path : path.substring(0, end) + "/…";
+    }
+
+    /** Returns the segment of a path that names a bucket, or an empty text. */
+    public String bucketIn(String path) {
+        Route route = of(path);
+        return route == null ? "" : Objects.requireNonNullElse(route.bucket(path), "");
     }
 
     /** Returns the methods of a path, as the header {@code Allow} lists them. */

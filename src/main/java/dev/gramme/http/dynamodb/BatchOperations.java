@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.BodyMemory;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Capacity;
+import dev.gramme.http.dynamodb.request.Explanations;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.WriteParameters;
@@ -66,9 +68,9 @@ class BatchOperations implements Operations {
      * @param bytes the size of the item that it writes; 0 for a read
      * @param task reads or writes the item
      * @param record enters the task's result in the answer, and returns whether there was room for it
-     * @param postpone puts the item among the unprocessed ones
+     * @param postpone puts the item among the unprocessed ones, and returns its table
      */
-    private record Part<T>(int bytes, Uni<T> task, Predicate<T> record, Runnable postpone) {
+    private record Part<T>(int bytes, Uni<T> task, Predicate<T> record, Supplier<String> postpone) {
         /**
          * Never fails. Returns the action that enters the result, so that results are entered in the request's order.
          */
@@ -78,16 +80,18 @@ class BatchOperations implements Operations {
                     execution.isAnyDone = true;
                     return;
                 }
-                postpone.run();
+                String table = Call.nameIn(postpone.get());
                 // Null means that the part has succeeded, but the answer has no room for its result.
                 Refusal refusal = failure == null ? null : Replies.refusalOf(failure);
                 execution.isFull |= refusal == null || refusal.kind() == Refusal.Kind.THROTTLING;
                 if (refusal != null) {
-                    execution.refusals.add(refusal);
+                    execution.refusals.add(new Refused(table, refusal));
                 }
             });
         }
     }
+
+    private record Refused(String table, Refusal refusal) {}
 
     /**
      * Carries out the parts of a batch in rounds. The parts of a round run concurrently, and their results are entered
@@ -97,7 +101,7 @@ class BatchOperations implements Operations {
         private final Deque<Part<?>> left;
         private final IntSupplier atOnce;
         private final long beganNanos = System.nanoTime();
-        private final List<Refusal> refusals = new ArrayList<>();
+        private final List<Refused> refusals = new ArrayList<>();
         private boolean isAnyDone;
 
         /** Whether the answer has no more room or the node is overloaded, so that no further round begins. */
@@ -110,10 +114,7 @@ class BatchOperations implements Operations {
 
         /**
          * Runs rounds until no part is left, the batch {@link #isFull}, or something has failed and the patience is
-         * used up. The remaining parts become unprocessed.
-         *
-         * <p>The whole batch fails if there was a refusal and no part has succeeded, or if a part is invalid, which no
-         * retry would cure.
+         * used up.
          */
         Uni<?> run() {
             return Uni.createFrom()
@@ -123,15 +124,27 @@ class BatchOperations implements Operations {
                             && !isFull
                             && (refusals.isEmpty() || System.nanoTime() - beganNanos < PATIENCE_NANOS))
                     .collect()
-                    .last()
-                    .invoke(() -> {
-                        left.forEach(part -> part.postpone.run());
-                        for (Refusal refusal : refusals) {
-                            if (!isAnyDone || refusal.kind() == Refusal.Kind.VALIDATION) {
-                                throw refusal;
-                            }
-                        }
-                    });
+                    .last();
+        }
+
+        /**
+         * Makes the remaining parts unprocessed. The whole batch fails if there was a refusal and no part has
+         * succeeded, or if a part is invalid, which no retry would cure.
+         */
+        void finish(Call call, OperationOutcomes outcomes) {
+            left.forEach(part -> part.postpone.get());
+            Refusal ofBatch = null;
+            for (Refused part : refusals) {
+                if (ofBatch == null && (!isAnyDone || part.refusal.kind() == Refusal.Kind.VALIDATION)) {
+                    ofBatch = part.refusal;
+                    OperationOutcomes.failsIn(call.http(), List.of(part.table));
+                } else {
+                    outcomes.failed(call.http(), part.table, Explanations.of(part.refusal, call.operation()));
+                }
+            }
+            if (ofBatch != null) {
+                throw ofBatch;
+            }
         }
 
         /**
@@ -156,10 +169,12 @@ class BatchOperations implements Operations {
 
     private final Tables tables;
     private final ItemStore items;
+    private final OperationOutcomes outcomes;
 
-    BatchOperations(Tables tables, ItemStore items) {
+    BatchOperations(Tables tables, ItemStore items, OperationOutcomes outcomes) {
         this.tables = tables;
         this.items = items;
+        this.outcomes = outcomes;
     }
 
     @Override
@@ -239,9 +254,12 @@ class BatchOperations implements Operations {
                             .invoke((json, failure) -> window.ended(json == null ? 0 : json.size()))
                             .map(json -> found(call, stored, json, projection)),
                     record,
-                    () -> unprocessedKeys(answer, name, given).add(WireItems.json(key)))));
+                    () -> {
+                        unprocessedKeys(answer, name, given).add(WireItems.json(key));
+                        return name;
+                    })));
         });
-        return run(new Execution(parts, () -> window.size(MAX_READS_AT_ONCE)), capacities, answer);
+        return run(call, new Execution(parts, () -> window.size(MAX_READS_AT_ONCE)), capacities, answer);
     }
 
     private static Found found(Call call, StoredTable stored, Bytes json, Projection projection) {
@@ -308,7 +326,10 @@ class BatchOperations implements Operations {
                             capacity.wrote(result);
                             return true;
                         },
-                        () -> unprocessed.withArrayProperty(name).add(request)));
+                        () -> {
+                            unprocessed.withArrayProperty(name).add(request);
+                            return name;
+                        }));
             }
             ofTable.forEach(key -> checkNew(keys.add(stored.keyOf(key))));
             ofTable.forEach(key -> call.require(Permission.WRITE, stored.table(), key));
@@ -321,7 +342,7 @@ class BatchOperations implements Operations {
                                 .add(metrics));
             }
         });
-        return run(new Execution(parts, () -> MAX_WRITES), capacities, answer);
+        return run(call, new Execution(parts, () -> MAX_WRITES), capacities, answer);
     }
 
     private Uni<ItemResult> write(
@@ -396,8 +417,12 @@ class BatchOperations implements Operations {
         }
     }
 
-    private static Uni<ObjectNode> run(Execution execution, List<Capacity> capacities, ObjectNode answer) {
+    private Uni<ObjectNode> run(Call call, Execution execution, List<Capacity> capacities, ObjectNode answer) {
+        int parts = execution.left.size();
         return execution.run().map(done -> {
+            // The request itself counts as one more.
+            outcomes.ended(parts - 1, System.nanoTime() - execution.beganNanos);
+            execution.finish(call, outcomes);
             capacities.forEach(capacity -> capacity.addToList(answer));
             return answer;
         });

@@ -6,6 +6,7 @@ import dev.gramme.http.AuditLog;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
@@ -15,6 +16,7 @@ import dev.gramme.http.access.AccessFilter;
 import dev.gramme.http.access.Routes;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Compression;
+import dev.gramme.http.dynamodb.request.Explanations;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.Signature;
@@ -151,7 +153,7 @@ public class Endpoint {
         }
         Signature signature = Signature.parse(http.request().getHeader(HttpHeaders.AUTHORIZATION));
         // An open cluster ignores the signature, except for the region in it.
-        Client client = keys.table().isOpen() ? null : signer(http.request(), signature, body);
+        Client client = keys.table().isOpen() ? null : signer(http, signature, body);
         if (client == null) {
             return begin(http, body, /* client= */ null, signature);
         }
@@ -165,7 +167,8 @@ public class Endpoint {
                         client.end((long) body.size() + (reply == null ? 0 : reply.size()), System.nanoTime()));
     }
 
-    private Client signer(HttpServerRequest request, @Nullable Signature signature, Bytes body) {
+    private Client signer(RoutingContext http, @Nullable Signature signature, Bytes body) {
+        HttpServerRequest request = http.request();
         if (signature == null) {
             throw request.headers().contains(HttpHeaders.AUTHORIZATION)
                     ? new Refusal(
@@ -179,7 +182,12 @@ public class Endpoint {
                     Refusal.Kind.UNRECOGNIZED_CLIENT, "The security token included in the request is invalid.");
         }
         signature.checkScope(request, Instant.ofEpochMilli(access.nowMillis()));
-        signature.verify(request, body, signer.secrets());
+        try {
+            signature.verify(request, body, signer.secrets());
+        } catch (Refusal wrong) {
+            OperationOutcomes.claimsKey(http, signature.keyName());
+            throw wrong;
+        }
         return signer.client();
     }
 
@@ -211,12 +219,19 @@ public class Endpoint {
                 new Input(json),
                 http,
                 client,
-                () -> signature == null ? access.client(http) : signer(request, signature, body),
+                () -> signature == null ? access.client(http) : signer(http, signature, body),
                 region,
                 idempotencyKey,
                 invocation == null ? 1 : Call.attemptOf(request),
                 new UsedTables());
-        return tables.ifStillLive(call, operation.apply(call))
+        Uni<ObjectNode> result;
+        try {
+            result = operation.apply(call);
+        } catch (RuntimeException e) {
+            call.noteFailure();
+            throw e;
+        }
+        return tables.ifStillLive(call, result)
                 .chain(answer -> Compression.reply(
                         WITHOUT_ANSWER.contains(name)
                                 ? new byte[0]
@@ -237,6 +252,6 @@ public class Endpoint {
         if (Replies.isAboutAccess(refusal)) {
             auditLog.logRefusal(http, refusal.kind().status, String.valueOf(refusal.getMessage()));
         }
-        return Replies.of(refusal);
+        return Replies.of(refusal, Explanations.of(failure, operationIn(targetOf(http.request()))));
     }
 }

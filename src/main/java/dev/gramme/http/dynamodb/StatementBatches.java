@@ -1,8 +1,10 @@
 package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Capacity;
+import dev.gramme.http.dynamodb.request.Explanations;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.WriteParameters;
@@ -34,10 +36,12 @@ class StatementBatches implements Operations {
 
     private final Tables tables;
     private final ItemOperations items;
+    private final OperationOutcomes outcomes;
 
-    StatementBatches(Tables tables, ItemOperations items) {
+    StatementBatches(Tables tables, ItemOperations items, OperationOutcomes outcomes) {
         this.tables = tables;
         this.items = items;
+        this.outcomes = outcomes;
     }
 
     @Override
@@ -55,20 +59,26 @@ class StatementBatches implements Operations {
         parts.forEach(StatementParameters::declare);
         call.input().check();
         call.countOperations(parts.size());
+        outcomes.ended(parts.size() - 1, 0); // The request itself counts as one more.
         List<StatementParameters> parsed = new ArrayList<>();
         List<Key> written = new ArrayList<>();
         List<Uni<ObjectNode>> responses = new ArrayList<>();
         for (Input part : parts) {
+            String table = "";
             try {
                 StatementParameters asked = StatementParameters.of(part);
                 parsed.add(asked);
+                table = asked.tableName();
                 responses.add(prepare(call, asked, wanted, written)
                         .onFailure()
-                        .recoverWithItem(failure ->
-                                error(asked.worded(Replies.refusalOf(failure)), asked.isRead() || !call.mayBeRetry()))
+                        .recoverWithItem(failure -> error(
+                                call,
+                                asked.tableName(),
+                                asked.worded(Replies.refusalOf(failure)),
+                                asked.isRead() || !call.mayBeRetry()))
                         .map(response -> response.put("TableName", asked.tableName())));
             } catch (Refusal refusal) {
-                responses.add(Uni.createFrom().item(error(refusal, false)));
+                responses.add(Uni.createFrom().item(error(call, table, refusal, false)));
             }
         }
         if (!StatementParameters.areReads(parsed) && Set.copyOf(written).size() < written.size()) {
@@ -104,7 +114,7 @@ class StatementBatches implements Operations {
      * @param isCertain whether a throttled statement is known to have had no effect. That is not so for a write in a
      *     retried call, which an earlier attempt may have carried out
      */
-    private static ObjectNode error(Refusal refusal, boolean isCertain) {
+    private ObjectNode error(Call call, String table, Refusal refusal, boolean isCertain) {
         boolean isOfStatement = switch (refusal.kind()) {
             case VALIDATION, NOT_FOUND, CONDITION_FAILED, DUPLICATE_ITEM -> true;
             case THROTTLING -> isCertain;
@@ -115,6 +125,7 @@ class StatementBatches implements Operations {
                     ? refusal
                     : ItemCall.unknown(String.valueOf(refusal.getMessage()));
         }
+        outcomes.failed(call.http(), table, Explanations.of(refusal, call.operation()));
         return Replies.object()
                 .set(
                         "Error",

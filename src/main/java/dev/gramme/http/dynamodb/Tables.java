@@ -2,6 +2,7 @@ package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.AuditLog;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.TableChanges;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Replies;
@@ -80,6 +81,7 @@ class Tables {
         call.requireToSee(name);
         StoredTable table = call.tables().find(name, buckets.catalogue(), this::in);
         if (table == null) {
+            OperationOutcomes.failsIn(call.http(), List.of(name));
             throw new Refusal(Refusal.Kind.NOT_FOUND, "Requested resource not found");
         }
         return table;
@@ -88,6 +90,9 @@ class Tables {
     /** Replaces the answer or the error of a call if one of its tables has been deleted by then. */
     <T> Uni<T> ifStillLive(Call call, Uni<T> answer) {
         return answer.onItemOrFailure().transformToUni((result, failure) -> {
+            if (failure != null) {
+                call.noteFailure();
+            }
             try {
                 call.tables().requireLive(buckets.catalogue());
             } catch (Refusal deleted) {

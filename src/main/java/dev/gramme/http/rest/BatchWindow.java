@@ -1,7 +1,6 @@
 package dev.gramme.http.rest;
 
 import dev.gramme.http.BodyMemory;
-import dev.gramme.http.ConcurrencyLimit;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;

@@ -5,6 +5,7 @@ import dev.gramme.model.bucket.Catalogue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,5 +42,13 @@ public final class UsedTables {
                 throw new Refusal(Refusal.Kind.INTERNAL, "A table of this request has just been deleted: try again");
             }
         }
+    }
+
+    /** Returns the tables that were found. Long names are cut. */
+    public List<String> names() {
+        return buckets.stream()
+                .distinct()
+                .map(bucket -> TableBuckets.tableOf(bucket, Stream::empty))
+                .toList();
     }
 }

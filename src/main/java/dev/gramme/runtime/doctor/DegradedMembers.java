@@ -70,7 +70,7 @@ final class DegradedMembers {
             isExplained |= !symptoms.isEmpty();
             report(node, symptoms, findings);
         }
-        if (!isExplained && SymptomRules.doClientsSuffer(evidence)) {
+        if (!isExplained && RequestRules.doClientsSuffer(evidence)) {
             RequestWaits waits = new RequestWaits(evidence);
             members.links.running().forEach(node -> report(node, members.weakerSigns(node, waits), findings));
         }
@@ -110,8 +110,10 @@ final class DegradedMembers {
         if (own == null) {
             return symptoms;
         }
+        Optional<Delay> behindLinks = links.delayBehindLinks(node);
         for (Delay delay : own.delays()) {
-            if (Outliers.standsOut(delay.share(), delay.harmlessShare(), usualShare(delay.what(), node))) {
+            if (Outliers.standsOut(delay.share(), delay.harmlessShare(), usualShare(delay.what(), node))
+                    || behindLinks.equals(Optional.of(delay))) {
                 symptoms.add(Symptom.of(delay, own));
             }
         }

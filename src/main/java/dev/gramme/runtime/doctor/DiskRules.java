@@ -15,7 +15,6 @@ import java.util.stream.Stream;
  */
 final class DiskRules {
     private static final double MAX_THROTTLE = 0.25;
-    private static final String MAKE_ROOM = "Enlarge the disk, add a node, or lower this node's weight.";
 
     /** More than the reserve of a small disk. */
     private static final long AMPLE_BYTES = 512L << 20;
@@ -30,12 +29,39 @@ final class DiskRules {
     }
 
     static void full(Evidence evidence, Findings findings) {
+        long withRoom = withRoom(evidence);
+        String writes = 2 * withRoom > evidence.status().ring().replicas()
+                ? "and other nodes take its writes. "
+                : "but writes fail, because " + (withRoom == 0 ? "no member has" : "too few members have") + " room. ";
         for (String node : readOnly(evidence)) {
             findings.add(
                     node,
                     node + " can't write to its disk",
-                    "The node still serves reads, and other nodes take its writes. " + whyReadOnly(node, evidence));
+                    "The node still serves reads, " + writes + whyReadOnly(node, evidence));
         }
+    }
+
+    private static long withRoom(Evidence evidence) {
+        return evidence.ringMembers()
+                .filter(member -> member.writable() && !member.liveness().equals("down"))
+                .count();
+    }
+
+    /** A lower weight helps only if another member can take over the partitions. */
+    private static String makeRoom(String node, Evidence evidence) {
+        int replicas = evidence.status().ring().replicas();
+        boolean canShift = evidence.ringMembers().count() > replicas && withRoom(evidence) >= replicas;
+        String hints = evidence.reportedLoads().get(node) instanceof NodeLoads.Report load
+                        && 10 * load.hintBytes() > load.diskBytes()
+                ? " Hints take " + Units.bytes(load.hintBytes()) + " until their owners are back."
+                : "";
+        return (canShift
+                        ? "Enlarge the disk, add a node, or lower this node's weight."
+                        : "Enlarge the disk, or add a node.")
+                + (evidence.status().change() == null
+                        ? ""
+                        : " If the ring change doesn't fit, run `gramme cluster cancel`.")
+                + hints;
     }
 
     private static String whyReadOnly(String node, Evidence evidence) {
@@ -57,7 +83,7 @@ final class DiskRules {
             return Units.bytes(space.freeBytes())
                     + " are free, so check the quota, inodes and permissions of its data directory.";
         }
-        return "The disk is probably full. " + MAKE_ROOM + " Deleting keys frees space too.";
+        return "The disk is probably full. " + makeRoom(node, evidence) + " Deleting keys frees space too.";
     }
 
     static void filling(Evidence evidence, Findings findings) {
@@ -69,7 +95,7 @@ final class DiskRules {
                         node,
                         "The disk of " + node + " is " + space.usedPercent() + "% full",
                         Units.bytes(space.freeBytes()) + " of " + Units.bytes(space.sizeBytes()) + " are free. "
-                                + MAKE_ROOM);
+                                + makeRoom(node, evidence));
             }
         });
     }

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -20,8 +21,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The links between all nodes. A member that has bad links with most others is blamed for them, and the remaining
- * bad links are findings of their own. Links with members that are down, refused or restarting are not judged.
+ * The links between all nodes. A member is blamed if it has bad links with most others, or if all bad links share it.
+ * The remaining ones are findings of their own. Links with members that are down, refused, restarting or starved of CPU
+ * are not judged.
  */
 final class LinkMap {
     /** Longer than a node waits between two attempts to connect, and than it takes to declare a member down. */
@@ -127,11 +129,40 @@ final class LinkMap {
                 || Outliers.standsOut(view.troubledShare(), HARMLESS_TROUBLE, usualTrouble);
     }
 
+    /** The end that has lost so much time itself that its late pings say nothing about the network. */
+    private Optional<String> starvedEnd(Link link) {
+        if (link.view.downSeconds() > 0 || link.view.saturatedBytesPerSecond() > 0) {
+            return Optional.empty();
+        }
+        // A ping waits in both directions, and one late ping spoils a whole second.
+        return link.ends().stream()
+                .max(Comparator.comparingDouble(this::starvedShare))
+                .filter(end -> 3 * starvedShare(end) > Math.max(HARMLESS_TROUBLE, link.view.troubledShare()));
+    }
+
+    private double starvedShare(String node) {
+        return starvation(node).map(Vitals.Delay::share).orElse(0.0);
+    }
+
+    private Optional<Vitals.Delay> starvation(String node) {
+        return Stream.ofNullable(vitals.get(node))
+                .flatMap(own -> own.delays().stream())
+                .filter(delay -> delay.holdsUpPings() && delay.share() > delay.harmlessShare())
+                .max(Comparator.comparingDouble(Vitals.Delay::share));
+    }
+
+    /** The node's own delay, if that is why one of its links looks bad. */
+    Optional<Vitals.Delay> delayBehindLinks(String node) {
+        return starvation(node)
+                .filter(delay -> links.stream()
+                        .anyMatch(link -> isBad(link.view) && starvedEnd(link).equals(Optional.of(node))));
+    }
+
     /** The worse direction of each pair of nodes that has a bad one. */
     private Collection<Link> badPairs() {
         Map<List<String>, Link> pairs = new LinkedHashMap<>();
         links.stream()
-                .filter(link -> isBad(link.view))
+                .filter(link -> isBad(link.view) && starvedEnd(link).isEmpty())
                 .forEach(link -> pairs.merge(
                         link.ends(),
                         link,
@@ -147,7 +178,8 @@ final class LinkMap {
                     .forEach(end -> byNode.computeIfAbsent(end, first -> new ArrayList<>())
                             .add(link));
         }
-        byNode.values().removeIf(bad -> 2 * bad.size() <= running.size() - 1);
+        int all = badPairs().size();
+        byNode.values().removeIf(bad -> 2 * bad.size() < running.size() && (all == 1 || bad.size() < all));
         return 2 * byNode.size() < running.size() ? byNode : Map.of();
     }
 

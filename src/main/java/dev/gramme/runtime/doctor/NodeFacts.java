@@ -6,15 +6,18 @@ import dev.gramme.api.cluster.Site;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.runtime.beans.ClusterReports;
+import dev.gramme.runtime.failures.RecentFailures;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.metrics.PurgeStatistics;
 import dev.gramme.runtime.vitals.Vitals;
+import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param purgesWaitFor the members that did not take part in those attempts, which need all of them
  * @param lastBackup null if the member has not heard of any
  * @param vitals its symptoms; null if it has only just started
+ * @param failures of its clients' operations; empty before 0.8
  */
 @RegisterForReflection
 public record NodeFacts(
@@ -41,7 +45,8 @@ public record NodeFacts(
         List<String> purgesWaitFor,
         List<NodeProblem> problems,
         @Nullable LastBackup lastBackup,
-        @Nullable Vitals vitals) {
+        @Nullable Vitals vitals,
+        List<RecentFailures> failures) {
 
     public static final ClusterReports.Topic<NodeFacts> TOPIC = new ClusterReports.Topic<>("facts", NodeFacts.class);
 
@@ -54,7 +59,7 @@ public record NodeFacts(
             PurgeStatistics purges,
             List<NodeProblem> problems,
             @Nullable LastBackup lastBackup,
-            @Nullable Vitals vitals) {
+            VitalsWatch vitals) {
         Map<String, Long> siteLagMillis = new TreeMap<>();
         sites.forEach(site -> siteLagMillis.put(site.zone(), TimeUnit.NANOSECONDS.toMillis(site.lagNanos())));
         long blockedSinceMillis = purges.heldUpSinceMillis();
@@ -72,7 +77,8 @@ public record NodeFacts(
                 purgesWaitFor,
                 problems,
                 lastBackup,
-                vitals);
+                vitals.latest(),
+                vitals.failures());
     }
 
     /**
@@ -88,6 +94,22 @@ public record NodeFacts(
                 List.of(),
                 Rule.NODE_PROBLEM.problems(status.problems()),
                 null,
-                null);
+                null,
+                List.of());
+    }
+
+    /** See {@link RecentFailures#limitedTo}. */
+    public NodeFacts limitedTo(Predicate<String> isBucketShown) {
+        return new NodeFacts(
+                disk,
+                mergeThrottle,
+                changesLagMillis,
+                siteLagMillis,
+                purgesBlockedMillis,
+                purgesWaitFor,
+                problems,
+                lastBackup,
+                vitals,
+                failures.stream().map(each -> each.limitedTo(isBucketShown)).toList());
     }
 }

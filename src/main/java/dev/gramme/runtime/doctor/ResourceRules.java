@@ -2,6 +2,8 @@ package dev.gramme.runtime.doctor;
 
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.Collections;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +18,9 @@ final class ResourceRules {
     private static final double MAX_GC_SHARE_OF_TIGHT_HEAP = 0.1;
     private static final double TIGHT_HEAP_SHARE = 0.7;
     private static final double MAX_LOST_SHARE = 0.01;
+
+    /** Among three members, the shared one loses twice as much as each other. */
+    private static final double SHARED_NODE_FACTOR = 1.5;
 
     private ResourceRules() {}
 
@@ -50,23 +55,34 @@ final class ResourceRules {
                         > (heap.used() > TIGHT_HEAP_SHARE * heap.limit() ? MAX_GC_SHARE_OF_TIGHT_HEAP : MAX_GC_SHARE));
     }
 
-    /** The kernel also counts the packets for clients and of other programs, so a link must have suffered too. */
+    /**
+     * Both ends of a bad link count its losses, so the node that the bad links share loses far more than any other. The
+     * kernel also counts the packets of clients and other programs, so the peers must lose some too, or pings be late.
+     */
     static void packetLoss(Evidence evidence, Findings findings) {
-        LinkMap links = new LinkMap(evidence);
         SortedMap<String, Double> shares = new TreeMap<>();
-        evidence.vitals().forEach((node, vitals) -> {
-            if (machine(vitals).lostShare() > MAX_LOST_SHARE && links.hasTrouble(node)) {
-                shares.put(node, machine(vitals).lostShare());
-            }
-        });
-        if (!shares.isEmpty()) {
-            Map.Entry<String, Double> worst = Collections.max(shares.entrySet(), Map.Entry.comparingByValue());
+        evidence.vitals()
+                .forEach((node, vitals) -> shares.put(node, machine(vitals).lostShare()));
+        List<String> lossy = shares.keySet().stream()
+                .filter(node -> shares.getOrDefault(node, 0.0) > MAX_LOST_SHARE)
+                .toList();
+        if (lossy.isEmpty()) {
+            return;
+        }
+        String worst =
+                Collections.max(shares.entrySet(), Map.Entry.comparingByValue()).getKey();
+        double share = shares.getOrDefault(worst, 0.0);
+        shares.remove(worst);
+        DoubleSummaryStatistics others =
+                shares.values().stream().mapToDouble(Double::doubleValue).summaryStatistics();
+        boolean standsOut = share > SHARED_NODE_FACTOR * others.getMax();
+        List<String> blamed = standsOut ? List.of(worst) : lossy;
+        if ((standsOut && others.getSum() > share / 4) || blamed.stream().anyMatch(new LinkMap(evidence)::hasTrouble)) {
             findings.add(
-                    shares.keySet(),
-                    "The network loses packets of " + Findings.names(shares.keySet()),
-                    "The packet loss is worst at " + worst.getKey() + ", which retransmits "
-                            + Findings.percent(worst.getValue())
-                            + ". Check the interfaces (`ip -s link`), the MTU, and whether a link is overloaded.");
+                    blamed,
+                    "The network loses packets of " + Findings.names(blamed),
+                    "The packet loss is worst at " + worst + ", which misses or retransmits " + Findings.percent(share)
+                            + ". Check its interfaces (`ip -s link`), the MTU, and whether its link is overloaded.");
         }
     }
 

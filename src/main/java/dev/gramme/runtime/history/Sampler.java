@@ -1,12 +1,12 @@
 package dev.gramme.runtime.history;
 
+import dev.gramme.runtime.failures.OperationTally;
 import dev.gramme.runtime.metrics.LoadMeters;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Turns the growth of a node's metrics between two calls into a sample. */
@@ -32,10 +32,10 @@ final class Sampler {
     }
 
     private Totals read(long nowNanos) {
-        long abandoned = meters.requestsAbandoned();
+        OperationTally operations = meters.operations();
         Map<Measure, Long> counters = Map.of(
-                Measure.ERRORS, meters.requestsEnded(Set.of("failed", "indeterminate")::contains) + abandoned,
-                Measure.REQUESTS, meters.requestsEnded(ending -> true) + abandoned,
+                Measure.ERRORS, operations.failed() + operations.refused(),
+                Measure.REQUESTS, operations.ended(),
                 Measure.DISK_WRITES, meters.number("gramme.disk.written.bytes"),
                 Measure.BACKGROUND, meters.number("gramme.background.bytes"),
                 Measure.REPAIRED, meters.number("gramme.repair.keys.here") + meters.number("gramme.repair.keys.there"));

@@ -2,6 +2,7 @@ package dev.gramme.runtime.metrics;
 
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.protocol.message.NodeLoad.RequestCount;
+import dev.gramme.runtime.failures.OperationTally;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -16,7 +17,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 
 /**
  * Builds this node's {@link NodeLoad}. The figures are read back from the Micrometer registry, so they agree with
@@ -27,13 +27,14 @@ public final class LoadMeters {
     /** The operations on single keys. */
     private static final Set<String> OPERATIONS = Set.of("get", "head", "put", "post", "delete", "patch", "renew");
 
-    /** The operations on data that may rightly take long. */
-    private static final Set<String> LONG_OPERATIONS = Set.of("batch", "transaction", "list", "changes");
+    private static final Set<String> ALSO_TIMED = Set.of("batch", "transaction", "dynamodb");
 
+    private final OperationTally operations;
     private final MeterRegistry registry;
 
     public LoadMeters(MeterRegistry registry) {
         this.registry = registry;
+        this.operations = new OperationTally(registry);
     }
 
     /** Asks the file system too, so an event loop must not call it. */
@@ -69,45 +70,11 @@ public final class LoadMeters {
                 disk.sizeBytes());
     }
 
-    /** The number of requests for data that have ended in one of these ways. */
-    public long requestsEnded(Predicate<String> isEnding) {
-        return registry.find("gramme.request.endings").counters().stream()
-                .filter(LoadMeters::isForData)
-                .filter(counter -> isEnding.test(counter.getId().getTag("ending")))
-                .mapToLong(counter -> (long) counter.count())
-                .sum();
+    public OperationTally operations() {
+        return operations;
     }
 
-    /** The number of requests for data whose clients gave up. Readers of a stream wait on purpose, and don't count. */
-    public long requestsAbandoned() {
-        return registry.find("gramme.request.abandoned").counters().stream()
-                .filter(counter ->
-                        isForData(counter) && !"changes".equals(counter.getId().getTag("operation")))
-                .mapToLong(counter -> (long) counter.count())
-                .sum();
-    }
-
-    private static boolean isForData(Meter meter) {
-        return isTimed(meter) || LONG_OPERATIONS.contains(meter.getId().getTag("operation"));
-    }
-
-    /** The number of single-key and DynamoDB requests that took over a second. It may briefly be too high. */
-    public long slowRequests() {
-        long slow = 0;
-        for (Timer timer : registry.find("gramme.request").timers()) {
-            if (isTimed(timer) && timer.count() > 0) {
-                HistogramSnapshot snapshot = timer.takeSnapshot();
-                for (CountAtBucket bucket : snapshot.histogramCounts()) {
-                    if (bucket.bucket(TimeUnit.SECONDS) == 1) {
-                        slow += snapshot.count() - (long) bucket.count();
-                    }
-                }
-            }
-        }
-        return slow;
-    }
-
-    /** By milliseconds, how many single-key and DynamoDB requests took no longer. The last bound is infinite. */
+    /** By milliseconds, how many reads, writes and batches took no longer. The last bound is infinite. */
     public NavigableMap<Double, Long> latencies() {
         NavigableMap<Double, Long> counts = new TreeMap<>();
         for (Timer timer : registry.find("gramme.request").timers()) {
@@ -133,7 +100,7 @@ public final class LoadMeters {
 
     private static boolean isTimed(Meter meter) {
         String operation = meter.getId().getTag("operation");
-        return OPERATIONS.contains(operation) || "dynamodb".equals(operation);
+        return OPERATIONS.contains(operation) || ALSO_TIMED.contains(operation);
     }
 
     /** Returns the sum of a gauge, a counter or a timer's count over all its other tags; 0 if it is not finite. */

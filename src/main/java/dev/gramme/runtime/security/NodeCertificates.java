@@ -159,12 +159,12 @@ public class NodeCertificates {
         List<String> problems = new ArrayList<>();
         Instant soon = Instant.now().plus(EXPIRY_WARNING);
         inUse().filter(credentials -> credentials.ends().isBefore(soon))
-                .map(credentials -> "the certificate in " + credentials.files().directory() + " expires on "
-                        + credentials.ends() + ": renew it")
+                .map(credentials -> "the certificate in " + credentials.files().directory() + expiry(credentials.ends())
+                        + ": renew it")
                 .forEach(problems::add);
         clientTrust()
                 .filter(trust -> trust.ends().isBefore(soon))
-                .map(trust -> "the last CA in the file of --client-ca expires on " + trust.ends() + ": replace it")
+                .map(trust -> "the last CA in the file of --client-ca" + expiry(trust.ends()) + ": replace it")
                 .ifPresent(problems::add);
         Stream.of(forNodes, onlyForClients, clientTrust)
                 .flatMap(Optional::stream)
@@ -172,5 +172,9 @@ public class NodeCertificates {
                 .filter(problem -> !problem.isEmpty())
                 .forEach(problems::add);
         return problems;
+    }
+
+    private static String expiry(Instant ends) {
+        return (ends.isBefore(Instant.now()) ? " expired on " : " expires on ") + ends;
     }
 }

@@ -19,10 +19,14 @@ final class KernelCounters {
         return ofNetwork("snmp", "Tcp:").getOrDefault("OutSegs", 0L);
     }
 
-    /** Retransmissions, except for attempts to connect and for packets that turned out to have arrived. */
+    /**
+     * Losses in both directions: packets that arrived behind a gap, and retransmissions, except for attempts to connect
+     * and for packets that turned out to have arrived.
+     */
     long lostPackets() {
         Map<String, Long> details = ofNetwork("netstat", "TcpExt:");
         return ofNetwork("snmp", "Tcp:").getOrDefault("RetransSegs", 0L)
+                + details.getOrDefault("TCPOFOQueue", 0L)
                 - details.getOrDefault("TCPSynRetrans", 0L)
                 - details.getOrDefault("TCPDSACKRecvSegs", details.getOrDefault("TCPDSACKRecv", 0L));
     }

@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Declares what a node watches in itself: its waits, resources, errors and tasks. */
@@ -84,7 +86,7 @@ public final class NodeSensors {
         sensors.watchQueues("its gossip was behind", List.<Executor>of(control::probe), ADD_CPU);
         List<Executor> eventLoops = new ArrayList<>();
         ((VertxInternal) vertx).getEventLoopGroup().forEach(eventLoops::add);
-        sensors.watchQueues("a network thread was behind", eventLoops, ADD_CPU);
+        sensors.watchQueues(Vitals.Delay.NETWORK_THREAD, eventLoops, ADD_CPU);
     }
 
     /** The probe of a data loop also reads its state, which no other thread may do. */
@@ -127,22 +129,27 @@ public final class NodeSensors {
                 120,
                 () -> new Progress(
                         meters.number("gramme.partitions.lacking") - meters.number("gramme.partitions.lost"),
-                        repaired()),
+                        repaired(),
+                        membersNot(control.view()::isReadable)),
                 () -> "It needs the other owners of its partitions. `gramme repair` shows the details.");
         sensors.watchTask(
                 "The repair",
                 120,
-                () -> new Progress(meters.number("gramme.repair.left"), repaired()),
+                () -> new Progress(
+                        meters.number("gramme.repair.left"), repaired(), membersNot(control.view()::isReadable)),
                 () -> "`gramme repair` shows the details.");
         sensors.watchTask(
                 "Hinted handoff",
                 60,
-                () -> new Progress(deliverableHints(), meters.number("gramme.hint.delivered")),
-                () -> "The owners are up, but don't take their hints. `gramme status` shows which.");
+                this::handoff,
+                () -> "The owners are up, but don't take their hints. Check their disks and logs.");
         sensors.watchTask(
                 "Updating indexes and streams",
                 120,
-                () -> new Progress(storage.outboxStore().count(), meters.number("gramme.index.debt.paid")),
+                () -> new Progress(
+                        storage.outboxStore().count(),
+                        meters.number("gramme.index.debt.paid"),
+                        membersNot(control.view()::isWritable)),
                 () -> "The updates need a majority of the owners of their entries.");
         sensors.watchTask(
                 "Building or checking an index",
@@ -156,10 +163,36 @@ public final class NodeSensors {
                         loopStates.values().stream()
                                 .mapToInt(LoopState::missedPurges)
                                 .sum(),
-                        0),
+                        0,
+                        membersNot(control.view()::isReadable)),
                 () ->
                         "The node discards nothing until the other owners have confirmed the purge as witnesses. Start them,"
                                 + " or remove any that is permanently lost.");
+    }
+
+    /**
+     * No purge starts while a member is away, so there is no failed round to report.
+     *
+     * @param ageMillis from which tombstones are purged; 0 if never
+     */
+    public NodeSensors withPurges(long ageMillis) {
+        sensors.watchTask(
+                Vitals.Stall.PURGES,
+                Math.clamp(ageMillis / 1_000, 30, 3_600),
+                () -> {
+                    List<NodeId> away = membersNot(control.view()::isReadable);
+                    return new Progress(
+                            ageMillis == 0 || away.isEmpty() ? 0 : 1, meters.number("gramme.collection.keys"), away);
+                },
+                () -> "A purge needs all members, so deleted keys still take space. Start them, or remove any that is"
+                        + " permanently lost.");
+        return this;
+    }
+
+    private List<NodeId> membersNot(Predicate<NodeId> isAble) {
+        return control.view().topology().settled().memberIds().stream()
+                .filter(isAble.negate())
+                .toList();
     }
 
     private void watchLocalTasks(BulkDeleteLoop deletes) {
@@ -203,7 +236,8 @@ public final class NodeSensors {
                 loopStates.values().stream().map(LoopState::indexes).toList();
         return new Progress(
                 all.stream().mapToLong(PassProgress::running).sum(),
-                all.stream().mapToLong(PassProgress::pagesDone).sum());
+                all.stream().mapToLong(PassProgress::pagesDone).sum(),
+                membersNot(control.view()::isWritable));
     }
 
     private long repaired() {
@@ -216,10 +250,14 @@ public final class NodeSensors {
         return meters.number("gramme.background.bytes", "work", work.name().toLowerCase(Locale.ROOT));
     }
 
-    private long deliverableHints() {
-        return storage.hints().counts().entrySet().stream()
-                .filter(owner -> control.view().isWritable(owner.getKey()))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
+    /** Hints for a member that is down or full are not overdue. */
+    private Progress handoff() {
+        Map<NodeId, Long> hints = new TreeMap<>(storage.hints().counts());
+        hints.entrySet()
+                .removeIf(owner -> owner.getValue() == 0 || !control.view().isWritable(owner.getKey()));
+        return new Progress(
+                hints.values().stream().mapToLong(Long::longValue).sum(),
+                meters.number("gramme.hint.delivered"),
+                List.copyOf(hints.keySet()));
     }
 }

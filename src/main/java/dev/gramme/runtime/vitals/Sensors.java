@@ -1,5 +1,6 @@
 package dev.gramme.runtime.vitals;
 
+import dev.gramme.model.ring.NodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,8 +27,17 @@ public final class Sensors {
         public static final Use UNKNOWN = new Use(0, 0);
     }
 
-    /** A reading of a task. It advances when {@code left} falls or {@code done} changes. */
-    public record Progress(long left, long done) {}
+    /**
+     * A reading of a task. It has succeeded in a step when {@code done} changes, and also advances when {@code left}
+     * falls.
+     *
+     * @param awaited the members without which it may not finish
+     */
+    public record Progress(long left, long done, List<NodeId> awaited) {
+        public Progress(long left, long done) {
+            this(left, done, List.of());
+        }
+    }
 
     private record Wait(String what, LongSupplier ageNanos, String advice, Samples lostNanos) {}
 
@@ -47,6 +57,7 @@ public final class Sensors {
     private final List<ErrorCount> errors = new ArrayList<>();
     private final List<Task> tasks = new ArrayList<>();
     private final Map<String, Reading> readings = new HashMap<>();
+    private final Map<String, Long> succeededNanos = new HashMap<>();
 
     /** @param ageNanos of the oldest operation in progress; 0 if there is none */
     public void watchWait(String what, LongSupplier ageNanos, String advice) {
@@ -157,9 +168,17 @@ public final class Sensors {
             Reading last = readings.get(task.name);
             long advancedNanos = last != null && standsStill(last.progress, now) ? last.advancedNanos : nowNanos;
             readings.put(task.name, new Reading(now, advancedNanos));
+            if (last != null && now.done != last.progress.done) {
+                succeededNanos.put(task.name, nowNanos);
+            }
             long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - advancedNanos);
             if (seconds >= task.patienceSeconds) {
-                stalls.add(new Vitals.Stall(task.name, seconds, task.advice.get()));
+                stalls.add(new Vitals.Stall(
+                        task.name,
+                        seconds,
+                        task.advice.get(),
+                        now.awaited.stream().map(NodeId::name).toList(),
+                        TimeUnit.NANOSECONDS.toSeconds(nowNanos - succeededNanos.getOrDefault(task.name, nowNanos))));
             }
         }
         return stalls;

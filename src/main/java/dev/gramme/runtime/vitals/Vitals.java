@@ -1,6 +1,7 @@
 package dev.gramme.runtime.vitals;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.gramme.runtime.failures.RecentFailures;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +29,14 @@ public record Vitals(
         Map<String, Absence> absences,
         @Nullable Machine machine) {
 
-    public static final int WINDOW_SECONDS = 20;
+    public static final int WINDOW_SECONDS = RecentFailures.WINDOW_SECONDS;
 
     /**
      * Counts of the runtime and the kernel, each as a share from 0 to 1.
      *
      * @param gcShare of the time, spent in garbage collection pauses
      * @param throttledShare of the scheduler's periods, in which the process hit its CPU limit
-     * @param lostShare of the TCP packets that the host or container has sent; 0 unless losses are continual
+     * @param lostShare of the TCP packets of the host or container; 0 unless losses are continual
      */
     @RegisterForReflection
     public record Machine(double gcShare, double throttledShare, double lostShare) {
@@ -46,7 +47,7 @@ public record Vitals(
         return resources.stream().filter(each -> each.name.equals(name)).findAny();
     }
 
-    /** Clients' requests for data. A slow one took over a second, and one that its client gave up has failed. */
+    /** Clients' operations. A slow one took over a second. Those that were refused have not failed. */
     @RegisterForReflection
     public record Requests(long ended, long failed, long slow) {}
 
@@ -60,6 +61,11 @@ public record Vitals(
     @RegisterForReflection
     public record Delay(String what, double share, double harmlessShare, String advice) {
         public static final String PAUSED = "it was paused";
+        static final String NETWORK_THREAD = "a network thread was behind";
+
+        public boolean holdsUpPings() {
+            return what.equals(PAUSED) || what.equals(NETWORK_THREAD);
+        }
     }
 
     /**
@@ -84,9 +90,21 @@ public record Vitals(
         }
     }
 
-    /** A task that has work left, and has done none for longer than it should. */
+    /**
+     * Background work that has waited for longer than it should.
+     *
+     * @param task begins a sentence
+     * @param awaited the members that it waits for, if known
+     * @param succeededSecondsAgo 0 if unknown, or if it has not succeeded since the node started
+     */
     @RegisterForReflection
-    public record Stall(String task, long seconds, String advice) {}
+    public record Stall(String task, long seconds, String advice, List<String> awaited, long succeededSecondsAgo) {
+        public static final String PURGES = "Tombstone purging";
+
+        public static Stall of(String task, long seconds, String advice) {
+            return new Stall(task, seconds, advice, List.of(), 0);
+        }
+    }
 
     /**
      * A node's connection to a peer, since that peer's last start at most.

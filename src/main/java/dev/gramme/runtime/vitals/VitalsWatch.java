@@ -5,6 +5,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.runtime.failures.OperationTally;
+import dev.gramme.runtime.failures.RecentFailures;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.transport.PeerStatus;
 import dev.gramme.transport.PeerTransport;
@@ -36,7 +38,6 @@ public final class VitalsWatch implements AutoCloseable {
     private static final long MIN_SLEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private static final long MAX_SLEEP_NANOS = 3 * MIN_SLEEP_NANOS;
-    private static final Set<String> FAILURES = Set.of("failed", "indeterminate");
 
     private final NodeId self;
     private final Sensors sensors;
@@ -93,7 +94,7 @@ public final class VitalsWatch implements AutoCloseable {
         if (ageSeconds < Vitals.WINDOW_SECONDS) {
             return latest;
         }
-        Vitals.Stall stall = new Vitals.Stall("Self-monitoring", ageSeconds, "Check the node's disk and its log.");
+        Vitals.Stall stall = Vitals.Stall.of("Self-monitoring", ageSeconds, "Check the node's disk and its log.");
         return new Vitals(
                 new Vitals.Requests(0, 0, 0),
                 Map.of(),
@@ -118,6 +119,10 @@ public final class VitalsWatch implements AutoCloseable {
                         + " Allow inbound connections to " + own.bridge() + " in the firewall or network policy, or"
                         + " correct this address with --advertise. If the node has just moved, a DNS cache may still"
                         + " have its old address");
+    }
+
+    public List<RecentFailures> failures() {
+        return meters.operations().recent(System.nanoTime());
     }
 
     /** See {@link Absences#shutOut}. */
@@ -192,10 +197,10 @@ public final class VitalsWatch implements AutoCloseable {
     }
 
     private Vitals.Requests requests(long nowNanos) {
-        long abandoned = meters.requestsAbandoned();
-        failed.addGrowth(meters.requestsEnded(FAILURES::contains) + abandoned, nowNanos);
-        slow.addGrowth(meters.slowRequests(), nowNanos);
-        ended.addGrowth(meters.requestsEnded(ending -> true) + abandoned, nowNanos);
+        OperationTally operations = meters.operations();
+        failed.addGrowth(operations.failed(), nowNanos);
+        slow.addGrowth(operations.slow(), nowNanos);
+        ended.addGrowth(operations.ended(), nowNanos);
         return new Vitals.Requests(ended.sum(), failed.sum(), slow.sum());
     }
 

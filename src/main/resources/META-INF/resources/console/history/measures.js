@@ -15,13 +15,13 @@ export const MEASURES = {
   requestsPerSecond: {
     title: 'Requests per second',
     format: number,
-    about: 'The requests for data that clients sent to each node. A batch counts once.',
+    about: 'The requests for data that clients sent to each node. Each operation of a batch counts.',
   },
   errorsPerSecond: {
     title: 'Errors per second',
     format: number,
     least: 1,
-    about: 'Requests that the cluster failed to complete, or that their clients gave up on.',
+    about: 'Operations that failed or were refused, or that their clients gave up on.',
   },
   p50Millis: latency(50),
   p99Millis: latency(99),

@@ -274,8 +274,8 @@ class AccessFilterTest {
                 "",
                 true));
 
-        assertNotNull(new AccessFilter(new FixedKeys(this::table), null, null, null).signer("app"));
-        assertNull(new AccessFilter(new FixedKeys(this::table, 2 * hourMillis), null, null, null).signer("app"));
+        assertNotNull(new AccessFilter(new FixedKeys(this::table), null, null, null, null).signer("app"));
+        assertNull(new AccessFilter(new FixedKeys(this::table, 2 * hourMillis), null, null, null, null).signer("app"));
     }
 
     private int post(String origin, String... headers) throws IOException {

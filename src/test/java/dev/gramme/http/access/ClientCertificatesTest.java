@@ -11,6 +11,7 @@ import dev.gramme.model.access.Permission;
 import dev.gramme.model.version.Dot;
 import dev.gramme.runtime.security.NewKeyFile;
 import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.testing.Outcomes;
 import dev.gramme.tls.CertificateAuthority;
 import dev.gramme.tls.CertificateAuthority.Issued;
 import dev.gramme.tls.CertificateFiles;
@@ -79,10 +80,11 @@ class ClientCertificatesTest {
         return new FilteredServer(
                 options,
                 new AccessFilter(
-                                new FixedKeys(() -> table),
-                                provider,
-                                new ClientCertificates(() -> trust),
-                                new AuditLog())::registerFilter);
+                        new FixedKeys(() -> table),
+                        provider,
+                        new ClientCertificates(() -> trust),
+                        new AuditLog(),
+                        Outcomes.unread())::registerFilter);
     }
 
     @BeforeEach

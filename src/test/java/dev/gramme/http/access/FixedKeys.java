@@ -11,6 +11,7 @@ import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.Setting;
+import dev.gramme.testing.Outcomes;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 import java.util.Optional;
@@ -26,9 +27,12 @@ public record FixedKeys(Supplier<AccessKeyTable> keys, long clockDoubtMillis) im
 
     static FilteredServer server(Supplier<AccessKeyTable> keys, Function<Setting<?>, Optional<Given>> settings) {
         IdentityProvider provider = new IdentityProvider(new NodeConfig(settings), TimeUnit.MILLISECONDS.toNanos(200));
-        return new FilteredServer(
-                new AccessFilter(new FixedKeys(keys), provider, new ClientCertificates(Optional::empty), new AuditLog())
-                        ::registerFilter);
+        return new FilteredServer(new AccessFilter(
+                new FixedKeys(keys),
+                provider,
+                new ClientCertificates(Optional::empty),
+                new AuditLog(),
+                Outcomes.unread())::registerFilter);
     }
 
     @Override

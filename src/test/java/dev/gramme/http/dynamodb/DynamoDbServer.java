@@ -167,7 +167,11 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
         toClose.push(node::close);
         node.awaitReady();
         endpoint(config, node, new KeysWithSilentMembers()).addRoute(router);
-        RestRoutes.add(router, node, new RestLimits(config, node.ring()), new RequestRunner(meters, auditLog, memory));
+        RestRoutes.add(
+                router,
+                node,
+                new RestLimits(config, node.ring()),
+                new RequestRunner(meters, auditLog, memory, node.outcomes()));
 
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -202,9 +206,10 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
                         node.accessKeys(),
                         new IdentityProvider(config),
                         new ClientCertificates(new NodeCertificates(config)),
-                        auditLog),
+                        auditLog,
+                        node.outcomes()),
                 auditLog,
-                new RequestRunner(meters, auditLog, memory),
+                new RequestRunner(meters, auditLog, memory, node.outcomes()),
                 new RestLimits(config, node.ring()),
                 idempotencyKeys,
                 tables,
@@ -221,11 +226,11 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
                         new TableSettings(tables),
                         new StreamOperations(tables, node.changes()),
                         single,
-                        new BatchOperations(tables, items),
+                        new BatchOperations(tables, items, node.outcomes()),
                         transactions,
                         pages,
                         new StatementOperations(tables, single, pages, transactions),
-                        new StatementBatches(tables, single))));
+                        new StatementBatches(tables, single, node.outcomes()))));
     }
 
     private Buckets withStaleCatalogue(Buckets real) {

@@ -35,12 +35,18 @@ final class Checkups implements AutoCloseable {
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
     /** These stay true between faults, because of the campaign's setup, its workloads or earlier damage. */
-    private static final Set<String> STANDING =
-            Set.of("unsecured", "hot-key", "many-siblings", "backup-overdue", "disk-damage", "disk-filling");
+    private static final Set<String> STANDING = Set.of(
+            "unsecured",
+            "hot-key",
+            "many-siblings",
+            "backup-overdue",
+            "disk-damage",
+            "disk-filling",
+            "requests-refused");
 
     /** These list the nodes that suffer, which need not be at fault. */
     private static final Set<String> EFFECTS =
-            Set.of("requests-failing", "slow-requests", "task-stalled", "stream-lag", "no-report");
+            Set.of("requests-failing", "slow-requests", "task-stalled", "stream-lag", "purge-blocked", "no-report");
 
     private interface Drill {
         void run(TestNode victim, TestNode other) throws Exception;

@@ -10,9 +10,12 @@ import dev.gramme.api.cluster.RingChange;
 import dev.gramme.api.cluster.RingHead;
 import dev.gramme.api.cluster.Site;
 import dev.gramme.api.cluster.Top;
+import dev.gramme.http.Problem;
+import dev.gramme.runtime.failures.OperationTally;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.runtime.vitals.Vitals;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +50,8 @@ public final class ExaminedCluster {
     final List<NodeProblem> problems = new ArrayList<>();
 
     Vitals.Requests requests = new Vitals.Requests(1_000, 10, 50);
+    final OperationTally tally = new OperationTally(new SimpleMeterRegistry());
+    long nowNanos;
     long errors = 4;
     double pausedShare = 0.09;
     long usedResource = 89;
@@ -59,6 +64,8 @@ public final class ExaminedCluster {
     final List<Vitals.Stall> stalls = new ArrayList<>();
 
     double pausedShareOfOthers;
+    Vitals.Machine machineOfOthers = Vitals.Machine.CALM;
+    boolean areOthersWritable = true;
 
     /** The connections that are not healthy, by names such as "n1>n2". */
     final Map<String, Vitals.PeerView> links = new TreeMap<>();
@@ -76,6 +83,14 @@ public final class ExaminedCluster {
     double keyReadsPerSecond = 2_900;
     double keyWritesPerSecond = 2_900;
     int siblings = 31;
+
+    /** Fails an operation of the key shop in each second. */
+    void fail(int seconds, Problem problem) {
+        for (int i = 0; i < seconds && problem.explained() != null; i++) {
+            nowNanos += 1_000_000_000;
+            tally.addFailure(problem.explained(), "orders", "the key shop", nowNanos);
+        }
+    }
 
     void silence() {
         liveness = "down";
@@ -122,8 +137,9 @@ public final class ExaminedCluster {
                 List.of(new Site("west", 3, 3, 3, 1, 0, 0)));
     }
 
-    private static Member member(String node, String standing) {
-        return new Member(node, "west", 100, "", "", "up", standing, true, 0, true, 8, 8, 0, 1, "0.5.0", "", 0);
+    private Member member(String node, String standing) {
+        return new Member(
+                node, "west", 100, "", "", "up", standing, areOthersWritable, 0, true, 8, 8, 0, 1, "0.5.0", "", 0);
     }
 
     public NodeLoads loads() {
@@ -160,7 +176,8 @@ public final class ExaminedCluster {
                                 stalls,
                                 peers,
                                 Map.of("n2", absence),
-                                machine));
+                                machine),
+                tally.recent(nowNanos));
     }
 
     private Map<String, Vitals.PeerView> peersOf(String from) {
@@ -171,8 +188,13 @@ public final class ExaminedCluster {
     }
 
     public List<Diagnosis.Finding> findings() {
+        return Rule.diagnose(evidence()).findings();
+    }
+
+    Evidence evidence() {
         ExaminedCluster healthy = new ExaminedCluster();
         healthy.pausedShare = pausedShareOfOthers;
+        healthy.machine = machineOfOthers;
         healthy.absence = absence;
         SortedMap<String, NodeFacts> facts = new TreeMap<>(Map.of(
                 "n1",
@@ -193,7 +215,6 @@ public final class ExaminedCluster {
                 slowRequests,
                 List.of(),
                 false);
-        return Rule.diagnose(new Evidence(status(), loads(), askingMillis, facts, top))
-                .findings();
+        return new Evidence(status(), loads(), askingMillis, facts, top);
     }
 }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Diagnosis.Finding;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.vitals.Absence;
@@ -47,7 +49,7 @@ class RulesTest {
             case PACKET_LOSS -> {
                 cluster.machine = new Vitals.Machine(0, 0, 0.05);
                 cluster.links.put("n1>n2", new Vitals.PeerView(0.2, 0.1, 0, 0, null, 0, 0, 20, 0));
-                yield "n2, which retransmits 5%";
+                yield "n2, which misses or retransmits 5%";
             }
             case MISSING_ZONE -> {
                 cluster.zone = "default";
@@ -136,12 +138,16 @@ class RulesTest {
                 cluster.requests = new Vitals.Requests(100, 20, 0);
                 yield "20% of the requests to n2 failed";
             }
+            case REQUESTS_REFUSED -> {
+                cluster.fail(20, Problem.of(ProblemKind.BAD_KEY, ""));
+                yield "2% of the requests to n2 were refused: the key is not valid";
+            }
             case SLOW_REQUESTS -> {
                 cluster.requests = new Vitals.Requests(100, 0, 20);
                 yield "20% of the requests to n2 took over a second";
             }
             case TASK_STALLED -> {
-                cluster.stalls.add(new Vitals.Stall("Knitting", 50, ""));
+                cluster.stalls.add(Vitals.Stall.of("Knitting", 50, ""));
                 yield "Knitting has made no progress on n2 for 50 s";
             }
             case DISK_DAMAGE,

@@ -72,7 +72,7 @@ class SymptomsTest {
     @Test
     void a_known_cause_explains_a_symptom() {
         set("n1>n3", SLOW);
-        cluster.stalls.add(new Vitals.Stall("Knitting", 50, ""));
+        cluster.stalls.add(Vitals.Stall.of("Knitting", 50, ""));
         assertThat(cluster.findings().getLast().advice()).contains("Possible cause: The link from n1 to n3");
     }
 
@@ -200,5 +200,37 @@ class SymptomsTest {
     void lost_packets_of_other_programs_are_no_finding() {
         cluster.machine = new Vitals.Machine(0, 0, 0.2);
         assertThat(titles()).isEmpty();
+    }
+
+    @Test
+    void lost_packets_are_blamed_on_the_node_that_the_lossy_links_share() {
+        cluster.machine = new Vitals.Machine(0, 0, 0.027);
+        cluster.machineOfOthers = new Vitals.Machine(0, 0, 0.011);
+        assertThat(titles()).containsExactly("The network loses packets of n2");
+    }
+
+    @Test
+    void the_late_pings_of_a_starved_member_are_no_bad_link() {
+        set("n1>n2", new PeerView(20, 0.4, 0, 0, null, 0, 0, 20, 0));
+        cluster.pausedShare = 0.3;
+        cluster.pausedShareOfOthers = 0.2;
+        assertThat(titles()).containsExactly("n2 is degraded: it was paused 30% of the time");
+    }
+
+    @Test
+    void writes_do_not_go_on_if_all_disks_are_full() {
+        cluster.writable = false;
+        assertThat(cluster.findings().toString()).contains("other nodes take its writes");
+        cluster.areOthersWritable = false;
+        assertThat(cluster.findings().toString()).contains("no member has room").doesNotContain("take its", "weight");
+    }
+
+    @Test
+    void overdue_work_says_whom_it_awaits_and_when_it_last_succeeded() {
+        cluster.stalls.add(new Vitals.Stall(Vitals.Stall.PURGES, 40, "", List.of("n3"), 55));
+        assertThat(cluster.findings())
+                .singleElement()
+                .asString()
+                .contains("purge-blocked", "waits for n3", "succeeded 55 s ago");
     }
 }

@@ -23,8 +23,8 @@ class SamplerTest {
                 .serviceLevelObjectives(Duration.ofMillis(2), Duration.ofMillis(100), Duration.ofMillis(200))
                 .register(registry);
         IntStream.range(0, count).forEach(i -> timer.record(Duration.ofMillis(millis)));
-        registry.counter("gramme.request.endings", "operation", operation, "ending", ending)
-                .increment(count);
+        registry.counter("gramme.operations").increment(operation.equals("cluster") ? 0 : count);
+        registry.counter("gramme.operations." + ending).increment(count);
     }
 
     @Test
@@ -32,7 +32,8 @@ class SamplerTest {
         requests(1_000, "get", "ok", 5_000);
         Sampler sampler = new Sampler(new LoadMeters(registry), new ProcessSampler(Path.of("no-proc"), () -> 0), 0);
         requests(80, "get", "ok", 1);
-        requests(20, "dynamodb", "failed", 150);
+        requests(10, "dynamodb", "refused", 150);
+        requests(10, "batch", "failed", 150);
         requests(500, "cluster", "ok", 50);
         registry.timer("gramme.fsync").record(Duration.ofMillis(3));
         registry.timer("gramme.fsync").record(Duration.ofMillis(5));

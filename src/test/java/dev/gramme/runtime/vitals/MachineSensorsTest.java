@@ -49,6 +49,12 @@ class MachineSensorsTest {
         assertThat(new KernelCounters(root).lostPackets()).isEqualTo(10);
     }
 
+    @Test
+    void a_receiver_sees_losses_as_gaps() throws IOException {
+        write("proc/self/net/netstat", "TcpExt: TCPOFOQueue\nTcpExt: 59\n");
+        assertThat(new KernelCounters(root).lostPackets()).isEqualTo(59);
+    }
+
     private static Vitals.Machine after(long... totals) {
         MachineRates rates = new MachineRates();
         Vitals.Machine last = Vitals.Machine.CALM;

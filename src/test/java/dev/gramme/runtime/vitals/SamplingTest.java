@@ -6,11 +6,14 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.transport.HostAndPort;
 import dev.gramme.transport.PeerStatus;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SamplingTest {
@@ -107,5 +110,16 @@ class SamplingTest {
                 .isPositive();
         assertThat(history.sample(peer(true, 300_000_000, 2, 0), 2, 300, false, SECOND))
                 .isEqualTo(new Vitals.PeerView(300, 0, 0, 0, null, 1, 300, 1, 0));
+    }
+
+    @Test
+    void a_stall_dates_the_last_success_and_not_the_last_idle_moment() {
+        Iterator<Sensors.Progress> readings = Stream.concat(
+                        Stream.of(new Sensors.Progress(0, 0), new Sensors.Progress(0, 1)),
+                        Stream.generate(() -> new Sensors.Progress(1, 1, List.of(new NodeId("n6")))))
+                .iterator();
+        sensors.watchTask("Knitting", 30, readings::next, () -> "");
+        LongStream.of(0, 10, 50).forEach(this::sample);
+        assertThat(sample(80).stalls()).containsExactly(new Vitals.Stall("Knitting", 30, "", List.of("n6"), 70));
     }
 }

@@ -3,6 +3,7 @@ package dev.gramme.http.dynamodb.request;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.Client;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.Reply;
 import dev.gramme.model.access.Permission;
@@ -17,6 +18,7 @@ import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -157,6 +159,12 @@ public record Call(
         }
     }
 
+    /** Names the tables under which the doctor shows the failure of this call. */
+    public void noteFailure() {
+        JsonNode named = input.get("TableName").json();
+        OperationOutcomes.failsIn(http, named.isTextual() ? List.of(nameIn(named.asText())) : tables.names());
+    }
+
     /** Whether owners have confirmed all reads that were noted. */
     public boolean isConfirmed() {
         return http.get(Reply.UNCONFIRMED) == null;
@@ -192,6 +200,7 @@ public record Call(
 
     public void requireToSee(String table) {
         if (!maySee(table)) {
+            OperationOutcomes.failsIn(http, List.of(table));
             require(Permission.READ, table, null);
         }
     }

@@ -11,11 +11,13 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.runtime.failures.Explained;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.CRC32;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the HTTP answers of DynamoDB's API, and translates Gramme's failures into AWS's error types, by which the SDKs
@@ -40,10 +42,11 @@ public final class Replies {
 
     /** @param body as it is sent. SDKs verify the checksum before they decompress it */
     public static Reply ok(byte[] body) {
-        return reply(200, Reply.Ending.OK, body);
+        return reply(Reply.of(200, Reply.Ending.OK), body);
     }
 
-    public static Reply of(Refusal refusal) {
+    /** @param failure null if the refusal is an expected answer */
+    public static Reply of(Refusal refusal, @Nullable Explained failure) {
         Refusal.Kind kind = refusal.kind();
         // SDKs read the message of this error from a member with a capital letter.
         ObjectNode error = describe(
@@ -60,7 +63,8 @@ public final class Replies {
             case UNAVAILABLE, THROTTLING -> Reply.Ending.FAILED;
             default -> Reply.Ending.REJECTED;
         };
-        return reply(kind.status, ending, StoredItems.bytes(error).array());
+        return reply(
+                Reply.of(kind.status, ending, failure), StoredItems.bytes(error).array());
     }
 
     /**
@@ -74,10 +78,9 @@ public final class Replies {
         return item == null ? json : json.set("Item", WireItems.json(item));
     }
 
-    private static Reply reply(int status, Reply.Ending ending, byte[] body) {
+    private static Reply reply(Reply empty, byte[] body) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
-        return Reply.of(status, ending)
-                .body(TYPE, body)
+        return empty.body(TYPE, body)
                 .header("x-amzn-RequestId", new UUID(random.nextLong(), random.nextLong()).toString())
                 .header("x-amz-crc32", Long.toString(checksum(body)));
     }

@@ -165,6 +165,11 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
         }
     }
 
+    /** Returns the bucket that an operation names, which may be invalid or empty. */
+    String bucketOf(int index) {
+        return operations.get(index).getValue("bucket") instanceof String bucket ? bucket : "";
+    }
+
     /** @param answers as JSON, in the order of the operations */
     Reply answer(List<Chunks> answers) {
         Chunks body = new Chunks().add(isLines ? "" : "[");

@@ -1,12 +1,12 @@
 package dev.gramme.http.rest.batch;
 
-import dev.gramme.http.Chunks;
 import dev.gramme.http.Client;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
+import dev.gramme.http.Reply;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
@@ -46,7 +46,7 @@ final class BatchPlan {
     private final BatchBody body;
     private final Buckets buckets;
     private final Map<Key, List<Step>> steps = new LinkedHashMap<>();
-    private final Map<Integer, Chunks> refusals = new LinkedHashMap<>();
+    private final Map<Integer, Reply> refusals = new LinkedHashMap<>();
     private final Set<String> missingPermissions = new LinkedHashSet<>();
     private final Set<String> readBuckets = new LinkedHashSet<>();
 
@@ -101,7 +101,7 @@ final class BatchPlan {
     }
 
     private void refuse(int index, Problem problem, String uri) {
-        refusals.put(index, BatchAnswer.encode(null, ProblemReply.of(problem, uri), /* asJson= */ false));
+        refusals.put(index, ProblemReply.of(problem, uri));
         if (problem.kind() == ProblemKind.RIGHT_MISSING) {
             missingPermissions.add(problem.detail());
         }
@@ -126,7 +126,7 @@ final class BatchPlan {
     }
 
     /** The answers to the operations that are invalid or not permitted, by their positions. */
-    Map<Integer, Chunks> refusals() {
+    Map<Integer, Reply> refusals() {
         return refusals;
     }
 

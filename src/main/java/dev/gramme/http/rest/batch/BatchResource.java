@@ -4,6 +4,7 @@ import dev.gramme.http.AuditLog;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
@@ -55,6 +56,7 @@ public class BatchResource {
     private final Buckets buckets;
     private final AuditLog auditLog;
     private final RecentSizes sizes = new RecentSizes();
+    private final OperationOutcomes outcomes;
 
     public BatchResource(
             RequestRunner requestRunner,
@@ -64,7 +66,8 @@ public class BatchResource {
             IdempotencyKeys idempotencyKeys,
             RestLimits limits,
             Buckets buckets,
-            AuditLog auditLog) {
+            AuditLog auditLog,
+            OperationOutcomes outcomes) {
         this.requestRunner = requestRunner;
         this.reads = reads;
         this.writes = writes;
@@ -73,6 +76,7 @@ public class BatchResource {
         this.limits = limits;
         this.buckets = buckets;
         this.auditLog = auditLog;
+        this.outcomes = outcomes;
     }
 
     @POST
@@ -100,7 +104,8 @@ public class BatchResource {
                     idempotencyKey + '/' + Math.max(0, body.operations().size() - 1));
         }
         BatchPlan plan = new BatchPlan(body, query.options(), idempotencyKey, http, buckets, limits.keyBytes());
-        BatchRun run = new BatchRun(plan, query.asJson(), http, coordinator, reads, writes, idempotencyKeys, limits);
+        BatchRun run =
+                new BatchRun(plan, query.asJson(), http, coordinator, reads, writes, idempotencyKeys, limits, outcomes);
         // One line for each permission and bucket, however many operations lack it.
         plan.missingPermissions().forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
         return run;

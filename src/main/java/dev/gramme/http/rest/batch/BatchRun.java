@@ -5,6 +5,7 @@ import dev.gramme.http.Chunks;
 import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
@@ -33,7 +34,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the validated operations of one {@code POST /v1/batch} ({@link BatchPlan}), with the same {@link KvReads}
@@ -67,10 +67,13 @@ final class BatchRun {
     /** The limit for these values as JSON. It leaves room for Base64, but not for escapes of six bytes each. */
     private static final int MAX_ANSWER_JSON_BYTES = 48 << 20;
 
+    /** A larger batch may rightly take long, and never counts as slow. */
+    private static final int BULK_BYTES = 256 << 10;
+
     private final BatchPlan plan;
     private final boolean asJson;
-    private final String uri;
-    private final @Nullable Client client;
+    private final RoutingContext http;
+    private final OperationOutcomes outcomes;
     private final IdempotencyKeys idempotencyKeys;
     private final RestLimits limits;
     private final BodyMemory.Share memory;
@@ -115,11 +118,12 @@ final class BatchRun {
             KvReads reads,
             KvWrites writes,
             IdempotencyKeys idempotencyKeys,
-            RestLimits limits) {
+            RestLimits limits,
+            OperationOutcomes outcomes) {
         this.plan = plan;
         this.asJson = asJson;
-        this.uri = KeyPathFilter.uri(http);
-        this.client = Client.of(http);
+        this.http = http;
+        this.outcomes = outcomes;
         this.idempotencyKeys = idempotencyKeys;
         this.limits = limits;
         this.coordinator = coordinator;
@@ -127,7 +131,6 @@ final class BatchRun {
         this.writes = writes;
         this.forWrites = RequestContext.ofBatch(coordinator, BodyMemory.of(http));
         this.answers = new Chunks[plan.size()];
-        plan.refusals().forEach((index, refusal) -> answers[index] = refusal);
         this.memory = plan.hasGets() ? BodyMemory.of(http).forReads() : BodyMemory.of(http);
         memory.require((long) OPERATION_BYTES * Math.max(0, answers.length - UNCOUNTED_OPERATIONS));
         this.forReads = RequestContext.ofBatch(coordinator, memory);
@@ -136,7 +139,14 @@ final class BatchRun {
     /** Completes when every operation has its answer. */
     Uni<Reply> run(RecentSizes sizes) {
         groups = plan.groups().iterator();
-        if (client != null) {
+        if (!plan.refusals().isEmpty()) {
+            plan.refusals().forEach((index, refusal) -> {
+                answers[index] = BatchAnswer.encode(null, refusal, /* asJson= */ false);
+                outcomes.failed(http, plan.body().bucketOf(index), refusal.failure());
+            });
+        }
+        long beganNanos = System.nanoTime();
+        if (Client.of(http) instanceof Client client) {
             client.addOperations(answers.length);
         }
         if (plan.hasGets() && plan.readBuckets().stream().allMatch(sizes::wereSmall)) {
@@ -144,6 +154,8 @@ final class BatchRun {
         }
         return Uni.createFrom().<BatchRun>emitter(this::begin).map(ended -> {
             plan.readBuckets().forEach(bucket -> sizes.note(bucket, areAllSmall));
+            boolean isBulk = answers.length > AT_ONCE || http.request().bytesRead() + answerBytes.get() > BULK_BYTES;
+            outcomes.ended(answers.length, isBulk ? 0 : System.nanoTime() - beganNanos);
             return plan.body().answer(Arrays.asList(answers));
         });
     }
@@ -255,6 +267,7 @@ final class BatchRun {
                 return;
             }
             answers[steps.get(done).index()] = answer;
+            outcomes.failed(http, operation.request().key().bucket(), reply.failure());
             stepEnded(this, reply.status(), reply.size());
         }
 
@@ -269,7 +282,8 @@ final class BatchRun {
                 isOutOfMemory = true;
             }
             Step step = steps.get(done);
-            Reply problem = ProblemReply.of(failure, uri);
+            Reply problem = ProblemReply.of(failure, KeyPathFilter.uri(http));
+            outcomes.failed(http, step.operation().request().key().bucket(), problem.failure());
             answers[step.index()] =
                     BatchAnswer.encode(step.operation().request().key(), problem, asJson);
             stepEnded(this, problem.status(), foundBytes);

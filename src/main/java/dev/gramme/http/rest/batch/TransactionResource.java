@@ -6,6 +6,7 @@ import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
@@ -71,6 +72,7 @@ public class TransactionResource {
     private final RestLimits limits;
     private final Buckets buckets;
     private final VectorClocks contexts;
+    private final OperationOutcomes outcomes;
 
     public TransactionResource(
             RequestRunner requestRunner,
@@ -78,13 +80,15 @@ public class TransactionResource {
             IdempotencyKeys idempotencyKeys,
             RestLimits limits,
             Buckets buckets,
-            VectorClocks contexts) {
+            VectorClocks contexts,
+            OperationOutcomes outcomes) {
         this.requestRunner = requestRunner;
         this.coordinator = coordinator;
         this.idempotencyKeys = idempotencyKeys;
         this.limits = limits;
         this.buckets = buckets;
         this.contexts = contexts;
+        this.outcomes = outcomes;
     }
 
     private record Request(BatchBody body, List<TransactionOperation> operations, Transaction transaction) {}
@@ -107,6 +111,14 @@ public class TransactionResource {
 
     private Uni<Reply> reply(
             Request request, Transaction.Outcome outcome, boolean asJson, Bytes idempotencyKey, RoutingContext http) {
+        if (!(outcome instanceof Transaction.Decided)) {
+            OperationOutcomes.failsIn(
+                    http,
+                    request.operations.stream()
+                            .map(each -> each.request().key().bucket())
+                            .distinct()
+                            .toList());
+        }
         return switch (outcome) {
             case Transaction.Decided decided -> {
                 boolean hasRoom = reserveForAnswer(request, decided, http);
@@ -131,7 +143,7 @@ public class TransactionResource {
         Client client = Client.of(http);
         Bytes name = Transaction.nameOf(client == null ? "" : client.name(), idempotencyKey);
         List<TransactionOperation> all =
-                operations(body, new TransactionOperation.Reader(http, name, buckets, contexts, limits));
+                operations(body, new TransactionOperation.Reader(http, name, buckets, contexts, limits), http);
         if (client != null) {
             client.addOperations(count);
         }
@@ -149,7 +161,8 @@ public class TransactionResource {
         return new Request(body, all, transaction);
     }
 
-    private static List<TransactionOperation> operations(BatchBody body, TransactionOperation.Reader reader) {
+    private static List<TransactionOperation> operations(
+            BatchBody body, TransactionOperation.Reader reader, RoutingContext http) {
         Map<Key, TransactionOperation> byKey = new LinkedHashMap<>();
         for (JsonObject json : body.operations()) {
             try {
@@ -159,6 +172,7 @@ public class TransactionResource {
                             + operation.request().key() + " too. A write can have its own conditions");
                 }
             } catch (ProblemException e) {
+                OperationOutcomes.failsIn(http, List.of(body.bucketOf(byKey.size())));
                 Problem problem = e.problem();
                 String detail = "operation " + (byKey.size() + 1) + ": " + problem.detail();
                 throw new Problem(
@@ -226,6 +240,7 @@ public class TransactionResource {
             TransactionOperation operation = request.operations.get(i);
             Key key = operation.request().key();
             Reply reply = operation.reply(decided.outcomes().get(i), isCommitted, contexts);
+            outcomes.failed(http, key.bucket(), reply.failure());
             if (isCommitted) {
                 encoded.add(BatchAnswer.encode(
                         key, hasRoom || reply.status() != 200 ? reply : withoutValue(operation), asJson));

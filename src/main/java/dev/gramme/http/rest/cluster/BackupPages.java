@@ -1,9 +1,9 @@
 package dev.gramme.http.rest.cluster;
 
-import dev.gramme.http.ConcurrencyLimit;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.ConcurrencyLimit;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;

@@ -8,6 +8,7 @@ import dev.gramme.http.Client;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.ClusterLoad;
@@ -15,8 +16,10 @@ import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.beans.ClusterTraffic;
 import dev.gramme.runtime.beans.Doctor;
 import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.doctor.Evidence;
+import dev.gramme.runtime.doctor.LastFindings;
 import dev.gramme.runtime.doctor.LocalDetails;
 import dev.gramme.runtime.doctor.NodeFacts;
 import dev.gramme.runtime.doctor.Rule;
@@ -34,6 +37,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
@@ -56,6 +60,8 @@ public class DoctorResource implements Doctor {
     private final ClusterLoad load;
     private final ClusterReports reports;
     private final ClusterTraffic traffic;
+    private final LastFindings lastFindings;
+    private final LargestBuckets largestBuckets;
     private final RequestRunner requestRunner;
 
     public DoctorResource(
@@ -65,6 +71,8 @@ public class DoctorResource implements Doctor {
             ClusterLoad load,
             ClusterReports reports,
             ClusterTraffic traffic,
+            LastFindings lastFindings,
+            RequestCoordinator coordinator,
             RequestRunner requestRunner) {
         this.node = node;
         this.ring = ring;
@@ -72,18 +80,25 @@ public class DoctorResource implements Doctor {
         this.load = load;
         this.reports = reports;
         this.traffic = traffic;
+        this.lastFindings = lastFindings;
+        this.largestBuckets = new LargestBuckets(coordinator);
         this.requestRunner = requestRunner;
     }
 
     @GET
     public Uni<Reply> diagnosis(@Context RoutingContext http) {
         Client client = Client.of(http);
+        boolean isAdmin = client == null || client.may(Permission.ADMIN, null);
+        Predicate<String> isShown = bucket -> client == null || isAdmin || client.maySeeTrafficOf(bucket);
 
         return requestRunner.run(
                 MeasuredOperation.CLUSTER,
                 http,
-                () -> gather(top -> TopResource.asSeenBy(client, top))
-                        .map(evidence -> Reply.json(200, Rule.diagnose(evidence))));
+                () -> gather(
+                                top -> TopResource.asSeenBy(client, top),
+                                facts -> isAdmin ? facts : facts.limitedTo(isShown))
+                        .chain(evidence -> diagnose(evidence, isShown))
+                        .map(diagnosis -> Reply.json(200, diagnosis)));
     }
 
     @GET
@@ -92,39 +107,58 @@ public class DoctorResource implements Doctor {
         return requestRunner.run(
                 MeasuredOperation.CLUSTER,
                 http,
-                () -> gather(Top::withoutKeys).flatMap(this::bundleOf).map(bundle -> Reply.json(200, bundle)));
+                () -> gatherWithoutKeys().flatMap(this::bundleOf).map(bundle -> Reply.json(200, bundle)));
     }
 
     @Override
     public Uni<Diagnosis> examine() {
-        return gather(Top::withoutKeys).map(Rule::diagnose);
+        return gatherWithoutKeys().chain(lastFindings::diagnose);
+    }
+
+    private Uni<Diagnosis> diagnose(Evidence evidence, Predicate<String> isBucketShown) {
+        int partitions = evidence.status().ring().partitions();
+        return lastFindings
+                .diagnose(evidence)
+                .chain(diagnosis -> largestBuckets.addTo(diagnosis, partitions, isBucketShown));
+    }
+
+    private Uni<Evidence> gatherWithoutKeys() {
+        return gather(Top::withoutKeys, facts -> facts.limitedTo(bucket -> true));
     }
 
     private Uni<SupportBundle> bundleOf(Evidence evidence) {
-        return reports.ask(LocalDetails.TOPIC).map(details -> {
-            List<SupportBundle.NodeDetails> nodes = new ArrayList<>();
-            List<String> silent = new ArrayList<>();
-            details.forEach((member, report) -> report.ifPresentOrElse(nodes::add, () -> silent.add(member.name())));
-            return new SupportBundle(Rule.diagnose(evidence), Objects.requireNonNull(evidence.top()), nodes, silent);
-        });
+        return Uni.combine()
+                .all()
+                .unis(diagnose(evidence, bucket -> true), reports.ask(LocalDetails.TOPIC))
+                .with((diagnosis, details) -> {
+                    List<SupportBundle.NodeDetails> nodes = new ArrayList<>();
+                    List<String> silent = new ArrayList<>();
+                    details.forEach(
+                            (member, report) -> report.ifPresentOrElse(nodes::add, () -> silent.add(member.name())));
+                    return new SupportBundle(diagnosis, Objects.requireNonNull(evidence.top()), nodes, silent);
+                });
     }
 
-    /** @param filter removes the keys and buckets that the client may not see */
-    private Uni<Evidence> gather(UnaryOperator<Top> filter) {
+    /** The filters remove the names that the reader may not see. */
+    private Uni<Evidence> gather(UnaryOperator<Top> topFilter, UnaryOperator<NodeFacts> factsFilter) {
         long beganNanos = System.nanoTime();
         Uni<TimedLoads> loads = load.ask()
                 .map(all -> new TimedLoads(
                         ClusterResource.json(all), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos)));
-        Uni<Top> top = traffic.top().map(filter);
+        Uni<Top> top = traffic.top().map(topFilter);
         return Uni.combine()
                 .all()
                 .unis(loads, reports.ask(NodeFacts.TOPIC), top)
-                .with(this::evidence);
+                .with((timed, facts, busiest) -> evidence(timed, facts, factsFilter, busiest));
     }
 
-    private Evidence evidence(TimedLoads loads, SortedMap<NodeId, Optional<NodeFacts>> answers, Top top) {
+    private Evidence evidence(
+            TimedLoads loads,
+            SortedMap<NodeId, Optional<NodeFacts>> answers,
+            UnaryOperator<NodeFacts> filter,
+            Top top) {
         SortedMap<String, NodeFacts> facts = new TreeMap<>();
-        answers.forEach((member, answer) -> answer.ifPresent(report -> facts.put(member.name(), report)));
+        answers.forEach((member, answer) -> answer.map(filter).ifPresent(report -> facts.put(member.name(), report)));
         return new Evidence(
                 new ClusterJson(node, ring, antiEntropy).status(), loads.loads(), loads.millis(), facts, top);
     }

@@ -1,11 +1,11 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.api.Explanation;
-import dev.gramme.http.ConcurrencyLimit;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
+import dev.gramme.http.rest.ConcurrencyLimit;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.SiblingsBody;
 import dev.gramme.model.document.DocumentState;

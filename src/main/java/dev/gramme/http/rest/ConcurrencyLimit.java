@@ -1,4 +1,4 @@
-package dev.gramme.http;
+package dev.gramme.http.rest;
 
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Context;

@@ -1,0 +1,138 @@
+package dev.gramme.runtime.doctor;
+
+import dev.gramme.api.cluster.Diagnosis;
+import dev.gramme.api.cluster.Member;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.runtime.beans.ClusterReports;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import io.smallrye.mutiny.Uni;
+import jakarta.inject.Singleton;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Remembers what the doctor last found on each member's machine. A member that is away reports nothing, although an
+ * expired certificate or a full heap is often why it is away. Thread-safe.
+ *
+ * <p>Any node may have run the last diagnosis, so all are asked while a member is away. A node with findings about
+ * itself has the others copy them.
+ */
+@Singleton
+public final class LastFindings {
+    /** An argument names a node whose notes the receiver should copy. */
+    private static final ClusterReports.Topic<Notes> TOPIC = new ClusterReports.Topic<>("last-findings", Notes.class);
+
+    private static final int MAX_FINDINGS = 3;
+    private static final int COPIES = 2;
+
+    /** None of these names a bucket or a key, so every reader may see them. */
+    private static final Set<String> KEPT = ids(
+            Rule.DATA_LOST,
+            Rule.DISK_FULL,
+            Rule.DISK_DAMAGE,
+            Rule.DISK_FILLING,
+            Rule.SLOW_DISK,
+            Rule.SCARCE_RESOURCE,
+            Rule.MEMORY_PRESSURE,
+            Rule.MEMBER_DEGRADED,
+            Rule.WRONG_CLOCK,
+            Rule.CERTIFICATE_EXPIRING,
+            Rule.NODE_PROBLEM);
+
+    private static final Set<String> AWAY = ids(Rule.MEMBER_DOWN, Rule.MEMBER_REFUSED, Rule.RESTARTING);
+
+    /** @param text empty if nothing was found */
+    @RegisterForReflection
+    record Note(long ageMillis, String text) {}
+
+    @RegisterForReflection
+    record Notes(Map<String, Note> byMember) {}
+
+    private record Kept(long atNanos, String text) {}
+
+    private final ClusterReports reports;
+    private final Map<String, Kept> kept = new ConcurrentHashMap<>();
+
+    public LastFindings(ClusterReports reports) {
+        this.reports = reports;
+    }
+
+    private static Set<String> ids(Rule... rules) {
+        return Stream.of(rules).map(Rule::id).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** Begins to answer the other members. */
+    public void share() {
+        reports.provideFor(TOPIC, source -> {
+            if (!source.isEmpty()) {
+                copyFrom(node -> node.name().equals(source)).subscribe().with(copied -> {});
+            }
+            Map<String, Note> notes = new TreeMap<>();
+            kept.forEach((member, last) ->
+                    notes.put(member, new Note(Math.ceilDiv(System.nanoTime() - last.atNanos, 1_000_000), last.text)));
+            return new Notes(notes);
+        });
+    }
+
+    private Uni<?> copyFrom(Predicate<NodeId> isAsked) {
+        // Ages count from before the question, so a note never grows younger by being copied.
+        long askedNanos = System.nanoTime();
+        return reports.ask(TOPIC, "", isAsked)
+                .invoke(answers -> answers.values().stream()
+                        .flatMap(Optional::stream)
+                        .forEach(notes -> notes.byMember.forEach((member, note) -> kept.merge(
+                                member,
+                                new Kept(askedNanos - TimeUnit.MILLISECONDS.toNanos(note.ageMillis), note.text),
+                                (own, other) -> other.atNanos - own.atNanos > 0 ? other : own))));
+    }
+
+    /** Diagnoses the cluster, and adds their last findings to those about members that are away. */
+    public Uni<Diagnosis> diagnose(Evidence evidence) {
+        Diagnosis diagnosis = Rule.diagnose(evidence);
+        Set<String> present = evidence.facts().keySet();
+        String before = textOf(diagnosis.seenBy());
+        kept.keySet()
+                .retainAll(evidence.status().members().stream().map(Member::id).toList());
+        present.forEach(member -> kept.put(member, new Kept(System.nanoTime(), about(member, diagnosis))));
+        if (!before.isEmpty() || !textOf(diagnosis.seenBy()).isEmpty()) {
+            List<String> others = present.stream()
+                    .filter(node -> !node.equals(diagnosis.seenBy()))
+                    .limit(COPIES)
+                    .toList();
+            reports.ask(TOPIC, diagnosis.seenBy(), node -> others.contains(node.name()))
+                    .subscribe()
+                    .with(told -> {});
+        }
+        if (evidence.absentMembers().isEmpty()) {
+            return Uni.createFrom().item(diagnosis);
+        }
+        return copyFrom(node -> present.contains(node.name()))
+                .map(copied -> diagnosis.withAdvice(finding -> {
+                    boolean isAway = AWAY.contains(finding.rule())
+                            && !present.contains(finding.nodes().getFirst());
+                    String last = isAway ? textOf(finding.nodes().getFirst()) : "";
+                    return finding.advice() + (last.isEmpty() ? "" : " Its last findings may show the cause: " + last);
+                }));
+    }
+
+    private String textOf(String member) {
+        return kept.get(member) instanceof Kept last ? last.text : "";
+    }
+
+    private static String about(String member, Diagnosis diagnosis) {
+        return diagnosis.findings().stream()
+                .filter(finding ->
+                        KEPT.contains(finding.rule()) && finding.nodes().contains(member))
+                .limit(MAX_FINDINGS)
+                .map(finding -> finding.title() + ". " + finding.advice())
+                .collect(Collectors.joining(" "));
+    }
+}

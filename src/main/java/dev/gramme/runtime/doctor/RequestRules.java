@@ -1,0 +1,208 @@
+package dev.gramme.runtime.doctor;
+
+import dev.gramme.model.text.Units;
+import dev.gramme.runtime.failures.FailureType;
+import dev.gramme.runtime.failures.RecentFailures;
+import dev.gramme.runtime.failures.RecentFailures.Group;
+import dev.gramme.runtime.vitals.Vitals;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The checks of {@code gramme doctor} for what applications see. Each type of failure is one finding, which quotes the
+ * causes that earlier rules have found, and then the largest groups with their latest explanation. Titles go into the
+ * history, which is not filtered for its reader, so only the advice names buckets and senders.
+ */
+final class RequestRules {
+    private static final int MIN_REQUESTS = 5;
+    private static final double MAX_FAILED_SHARE = 0.01;
+    private static final double MAX_SLOW_SHARE = 0.05;
+
+    /** Failures that last so long count whatever their share, because a small application may get nothing else. */
+    private static final int LASTING_SECONDS = 10;
+
+    /** A busy cluster has a few timeouts in a minute, which retries cure. */
+    private static final int MIN_LASTING_FAILURES = 15;
+
+    private static final int MAX_TYPES = 6;
+    private static final int MAX_GROUPS = 4;
+
+    private static final FailureType UNEXPLAINED =
+            new FailureType("", "The error responses, `gramme top` and the nodes' logs say why.", false);
+
+    private record Incident(FailureType type, SortedMap<String, RecentFailures> byNode) {
+        long sum(ToLongFunction<RecentFailures> count) {
+            return byNode.values().stream().mapToLong(count).sum();
+        }
+
+        boolean isLasting() {
+            return sum(RecentFailures::inMinute) >= (type.isRefusal() ? MIN_REQUESTS : MIN_LASTING_FAILURES)
+                    && byNode.values().stream().anyMatch(own -> own.spanSeconds() >= LASTING_SECONDS);
+        }
+    }
+
+    private RequestRules() {}
+
+    static boolean doClientsSuffer(Evidence evidence) {
+        return !beyond(MAX_FAILED_SHARE, Vitals.Requests::failed, evidence).isEmpty()
+                || !beyond(MAX_SLOW_SHARE, Vitals.Requests::slow, evidence).isEmpty();
+    }
+
+    static void failing(Evidence evidence, Findings findings) {
+        boolean areMany =
+                !beyond(MAX_FAILED_SHARE, Vitals.Requests::failed, evidence).isEmpty();
+        String causes = causes(evidence, findings);
+        incidents(evidence)
+                .filter(each -> !each.type.isRefusal() && (areMany || each.isLasting()))
+                .limit(MAX_TYPES)
+                .forEach(each -> report(each, "failed", causes, evidence, findings));
+    }
+
+    static void refused(Evidence evidence, Findings findings) {
+        incidents(evidence)
+                .filter(each -> each.type.isRefusal())
+                .filter(each -> each.isLasting()
+                        || each.sum(RecentFailures::inWindow)
+                                >= Math.max(
+                                        MIN_REQUESTS,
+                                        MAX_FAILED_SHARE * sum(each.byNode.keySet(), Vitals.Requests::ended, evidence)))
+                .limit(MAX_TYPES)
+                .forEach(each -> report(each, "were refused", "", evidence, findings));
+    }
+
+    static void slow(Evidence evidence, Findings findings) {
+        List<String> nodes = beyond(MAX_SLOW_SHARE, Vitals.Requests::slow, evidence);
+        if (!nodes.isEmpty()) {
+            long slow = sum(nodes, Vitals.Requests::slow, evidence);
+            findings.add(
+                    nodes,
+                    subject(slow, nodes, evidence) + "took over a second",
+                    "That is " + slow + " in the last " + Vitals.WINDOW_SECONDS + " s. " + causes(evidence, findings)
+                            + "`gramme top` shows what they waited for.");
+        }
+    }
+
+    /** The nodes at which more than this share of the requests suffers, if these are enough to tell. */
+    private static List<String> beyond(double maxShare, ToLongFunction<Vitals.Requests> count, Evidence evidence) {
+        SortedMap<String, Vitals> nodes = evidence.vitals();
+        nodes.values()
+                .removeIf(own -> count.applyAsLong(own.requests())
+                        <= maxShare * own.requests().ended());
+        return sum(nodes.keySet(), count, evidence) < MIN_REQUESTS ? List.of() : List.copyOf(nodes.keySet());
+    }
+
+    private static long sum(Collection<String> nodes, ToLongFunction<Vitals.Requests> count, Evidence evidence) {
+        SortedMap<String, Vitals> vitals = evidence.vitals();
+        vitals.keySet().retainAll(nodes);
+        return vitals.values().stream().map(Vitals::requests).mapToLong(count).sum();
+    }
+
+    private static String subject(long affected, Collection<String> nodes, Evidence evidence) {
+        // The two counts are not read at the same moment.
+        double share = (double) affected / Math.max(affected, sum(nodes, Vitals.Requests::ended, evidence));
+        return (share < MAX_FAILED_SHARE ? "Some" : Findings.percent(share)) + " of the requests to "
+                + Findings.names(nodes) + " ";
+    }
+
+    private static String causes(Evidence evidence, Findings findings) {
+        String stopped = evidence.absentMembers().stream()
+                .filter(away ->
+                        away.state() == Whereabouts.State.RESTARTING && !findings.has(Rule.MEMBER_DOWN, away.id()))
+                .map(away -> "Possible cause: " + away.id() + " was stopped. ")
+                .collect(Collectors.joining());
+        return findings.causes(any -> true) + stopped + new RequestWaits(evidence).contention();
+    }
+
+    /** The types that still occur, the most frequent first. */
+    private static Stream<Incident> incidents(Evidence evidence) {
+        Map<FailureType, Incident> byType = new LinkedHashMap<>();
+        evidence.facts()
+                .forEach((node, facts) -> failuresOf(facts)
+                        .forEach(own -> byType.computeIfAbsent(own.type(), type -> new Incident(type, new TreeMap<>()))
+                                .byNode
+                                .put(node, own)));
+        return byType.values().stream()
+                .filter(each -> each.sum(RecentFailures::inWindow) > 0)
+                .sorted(Comparator.comparingLong(each -> -each.sum(RecentFailures::inWindow)));
+    }
+
+    /** A member before 0.8 reports only a number. */
+    private static List<RecentFailures> failuresOf(NodeFacts facts) {
+        if (facts.failures().isEmpty() && facts.vitals() instanceof Vitals vitals) {
+            long failed = vitals.requests().failed();
+            if (failed > MAX_FAILED_SHARE * vitals.requests().ended()) {
+                return List.of(new RecentFailures(UNEXPLAINED, failed, failed, 0, List.of()));
+            }
+        }
+        return facts.failures();
+    }
+
+    private static void report(Incident incident, String verb, String causes, Evidence evidence, Findings findings) {
+        Set<String> nodes = incident.byNode.keySet();
+        String why = incident.type.title();
+        findings.add(
+                nodes,
+                subject(incident.sum(RecentFailures::inWindow), nodes, evidence)
+                        + verb
+                        + (why.isEmpty() ? "" : ": " + Character.toLowerCase(why.charAt(0)) + why.substring(1)),
+                causes + describe(incident));
+    }
+
+    private static String describe(Incident incident) {
+        List<Group> groups = largestGroups(incident);
+        long others = incident.sum(RecentFailures::inMinute)
+                - groups.stream().mapToLong(Group::inMinute).sum();
+        if (groups.isEmpty()) {
+            return "That is " + Units.count(others, "operation") + " in the last minute. " + incident.type.remedy();
+        }
+        Map<String, StringJoiner> byDetail = new LinkedHashMap<>();
+        for (Group group : groups) {
+            byDetail.computeIfAbsent(
+                            group.detail(), detail -> new StringJoiner(", ", "", detail.isEmpty() ? "" : ": " + detail))
+                    .add(Units.count(group.inMinute(), "operation")
+                            + (group.bucket().isEmpty() ? "" : " on " + group.bucket())
+                            + (group.sender().isEmpty() ? "" : " from " + group.sender()));
+        }
+        return "In the last minute, this hit "
+                + byDetail.values().stream()
+                        .map(text -> Findings.sentence(text.toString()))
+                        .collect(Collectors.joining(" Also "))
+                + (others > 0 ? " There were " + others + " more. " : " ")
+                + groups.stream()
+                        .map(Group::hint)
+                        .distinct()
+                        .map(Findings::sentence)
+                        .collect(Collectors.joining(" "));
+    }
+
+    private static List<Group> largestGroups(Incident incident) {
+        Map<List<String>, Group> sums = new LinkedHashMap<>();
+        incident.byNode.values().stream()
+                .flatMap(own -> own.groups().stream())
+                .sorted(Comparator.comparingLong(Group::ageSeconds))
+                .forEach(group -> sums.merge(
+                        List.of(group.bucket(), group.sender()),
+                        group,
+                        (latest, older) -> new Group(
+                                latest.bucket(),
+                                latest.sender(),
+                                latest.inMinute() + older.inMinute(),
+                                latest.ageSeconds(),
+                                latest.detail(),
+                                latest.hint())));
+        return sums.values().stream()
+                .sorted(Comparator.comparingLong(Group::inMinute).reversed())
+                .limit(MAX_GROUPS)
+                .toList();
+    }
+}
