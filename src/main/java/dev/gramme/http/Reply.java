@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * An HTTP answer: a status, headers, and perhaps a body. It is not thread-safe: one thread builds it and writes it
  * once.
  */
-public sealed class Reply {
+public final class Reply {
     /** How a request ended. The names are values of the label {@code ending} of the request metrics. */
     public enum Ending {
         OK,
@@ -40,6 +40,7 @@ public sealed class Reply {
 
     private final int status;
     private final Ending ending;
+    private final @Nullable Explained failure;
     /** Names and values, alternating. */
     private final List<String> headers = new ArrayList<>(16);
 
@@ -50,38 +51,24 @@ public sealed class Reply {
     /** Null unless the response stays open after this body: see {@link #continuedBy}. */
     private @Nullable Runnable continuation;
 
-    private Reply(int status, Ending ending) {
+    private Reply(int status, Ending ending, @Nullable Explained failure) {
         this.status = status;
         this.ending = ending;
+        this.failure = failure;
     }
 
     public static Reply of(int status, Ending ending) {
-        return new Reply(status, ending);
+        return new Reply(status, ending, null);
     }
 
     /** @param failure null if the error is an expected answer */
     public static Reply of(int status, Ending ending, @Nullable Explained failure) {
-        return failure == null ? of(status, ending) : new Failed(status, ending, failure);
-    }
-
-    /** A subclass, so that the field costs a success nothing. */
-    private static final class Failed extends Reply {
-        private final Explained failure;
-
-        Failed(int status, Ending ending, Explained failure) {
-            super(status, ending);
-            this.failure = failure;
-        }
-
-        @Override
-        public Explained failure() {
-            return failure;
-        }
+        return new Reply(status, ending, failure);
     }
 
     /** Null for a success or an expected answer, such as 404. */
     public @Nullable Explained failure() {
-        return null;
+        return failure;
     }
 
     /**

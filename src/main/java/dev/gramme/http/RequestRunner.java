@@ -135,7 +135,6 @@ public class RequestRunner {
      */
     private Uni<Reply> measure(MeasuredOperation operation, RoutingContext http, Supplier<Uni<Reply>> work) {
         RequestTrace trace = RequestTrace.begin(System.nanoTime());
-        String uri = KeyPathFilter.uri(http);
         Client client = Client.of(http);
         if (client != null) {
             try {
@@ -144,32 +143,32 @@ public class RequestRunner {
                 auditLog.logRefusal(
                         http, e.problem().kind().status(), e.problem().detail());
                 RequestBody.discard(http.request());
-                return Uni.createFrom().item(ended(operation, trace, http, null, ProblemReply.of(e, uri)));
+                return Uni.createFrom().item(ended(operation, trace, http, null, ProblemReply.of(e, KeyPathFilter.uri(http))));
             }
         }
         Uni<Reply> replies;
         try {
             replies = work.get();
         } catch (RuntimeException e) {
-            return Uni.createFrom().item(ended(operation, trace, http, client, failed(http, e, uri)));
+            return Uni.createFrom().item(ended(operation, trace, http, client, failed(http, e)));
         }
         return replies.onCancellation()
                 .invoke(() -> count(operation, trace, http, client, /* reply= */ null))
                 .onItemOrFailure()
                 .transform((reply, failure) ->
-                        ended(operation, trace, http, client, failure == null ? reply : failed(http, failure, uri)));
+                        ended(operation, trace, http, client, failure == null ? reply : failed(http, failure)));
     }
 
     /**
      * Turns a failure into an answer. It also logs a missing permission that the access filter could not detect, as for
      * the prefix of a listing.
      */
-    private Reply failed(RoutingContext http, Throwable failure, String uri) {
+    private Reply failed(RoutingContext http, Throwable failure) {
         if (failure instanceof ProblemException refusal && refusal.problem().kind() == ProblemKind.RIGHT_MISSING) {
             auditLog.logRefusal(
                     http, refusal.problem().kind().status(), refusal.problem().detail());
         }
-        return ProblemReply.of(failure, uri);
+        return ProblemReply.of(failure, KeyPathFilter.uri(http));
     }
 
     /**

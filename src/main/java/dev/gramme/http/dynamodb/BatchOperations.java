@@ -1,5 +1,6 @@
 package dev.gramme.http.dynamodb;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -68,9 +69,9 @@ class BatchOperations implements Operations {
      * @param bytes the size of the item that it writes; 0 for a read
      * @param task reads or writes the item
      * @param record enters the task's result in the answer, and returns whether there was room for it
-     * @param postpone puts the item among the unprocessed ones, and returns its table
+     * @param postpone puts the item among the unprocessed ones of its table
      */
-    private record Part<T>(int bytes, Uni<T> task, Predicate<T> record, Supplier<String> postpone) {
+    private record Part<T>(String table, int bytes, Uni<T> task, Predicate<T> record, Consumer<String> postpone) {
         /**
          * Never fails. Returns the action that enters the result, so that results are entered in the request's order.
          */
@@ -80,12 +81,12 @@ class BatchOperations implements Operations {
                     execution.isAnyDone = true;
                     return;
                 }
-                String table = Call.nameIn(postpone.get());
+                postpone.accept(table);
                 // Null means that the part has succeeded, but the answer has no room for its result.
                 Refusal refusal = failure == null ? null : Replies.refusalOf(failure);
                 execution.isFull |= refusal == null || refusal.kind() == Refusal.Kind.THROTTLING;
                 if (refusal != null) {
-                    execution.refusals.add(new Refused(table, refusal));
+                    execution.refusals.add(new Refused(Call.nameIn(table), refusal));
                 }
             });
         }
@@ -132,7 +133,7 @@ class BatchOperations implements Operations {
          * succeeded, or if a part is invalid, which no retry would cure.
          */
         void finish(Call call, OperationOutcomes outcomes) {
-            left.forEach(part -> part.postpone.get());
+            left.forEach(part -> part.postpone.accept(part.table));
             Refusal ofBatch = null;
             for (Refused part : refusals) {
                 if (ofBatch == null && (!isAnyDone || part.refusal.kind() == Refusal.Kind.VALIDATION)) {
@@ -245,7 +246,7 @@ class BatchOperations implements Operations {
                 }
                 return fits;
             };
-            keys.forEach(key -> parts.add(new Part<>(
+            keys.forEach(key -> parts.add(new Part<>(name, 
                     0,
                     BodyMemory.during(
                                     inFlight,
@@ -254,10 +255,7 @@ class BatchOperations implements Operations {
                             .invoke((json, failure) -> window.ended(json == null ? 0 : json.size()))
                             .map(json -> found(call, stored, json, projection)),
                     record,
-                    () -> {
-                        unprocessedKeys(answer, name, given).add(WireItems.json(key));
-                        return name;
-                    })));
+                    table -> unprocessedKeys(answer, table, given).add(WireItems.json(key)))));
         });
         return run(call, new Execution(parts, () -> window.size(MAX_READS_AT_ONCE)), capacities, answer);
     }
@@ -319,17 +317,14 @@ class BatchOperations implements Operations {
                     stored.table().checkItem(item);
                 }
                 ofTable.add(key);
-                parts.add(new Part<>(
+                parts.add(new Part<>(name, 
                         item.itemBytes(),
                         write(call, stored, written.get(i), isDelete, capacity.isWanted()),
                         result -> {
                             capacity.wrote(result);
                             return true;
                         },
-                        () -> {
-                            unprocessed.withArrayProperty(name).add(request);
-                            return name;
-                        }));
+                        table -> unprocessed.withArrayProperty(table).add(request)));
             }
             ofTable.forEach(key -> checkNew(keys.add(stored.keyOf(key))));
             ofTable.forEach(key -> call.require(Permission.WRITE, stored.table(), key));

@@ -145,7 +145,7 @@ final class LinkMap {
     }
 
     private Optional<Vitals.Delay> starvation(String node) {
-        return Stream.ofNullable(vitals.get(node))
+        return Optional.ofNullable(vitals.get(node)).stream()
                 .flatMap(own -> own.delays().stream())
                 .filter(delay -> delay.holdsUpPings() && delay.share() > delay.harmlessShare())
                 .max(Comparator.comparingDouble(Vitals.Delay::share));
