@@ -143,7 +143,8 @@ public class RequestRunner {
                 auditLog.logRefusal(
                         http, e.problem().kind().status(), e.problem().detail());
                 RequestBody.discard(http.request());
-                return Uni.createFrom().item(ended(operation, trace, http, null, ProblemReply.of(e, KeyPathFilter.uri(http))));
+                return Uni.createFrom()
+                        .item(ended(operation, trace, http, null, ProblemReply.of(e, KeyPathFilter.uri(http))));
             }
         }
         Uni<Reply> replies;

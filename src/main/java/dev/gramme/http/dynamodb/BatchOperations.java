@@ -1,6 +1,5 @@
 package dev.gramme.http.dynamodb;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -38,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -246,7 +246,8 @@ class BatchOperations implements Operations {
                 }
                 return fits;
             };
-            keys.forEach(key -> parts.add(new Part<>(name, 
+            keys.forEach(key -> parts.add(new Part<>(
+                    name,
                     0,
                     BodyMemory.during(
                                     inFlight,
@@ -317,7 +318,8 @@ class BatchOperations implements Operations {
                     stored.table().checkItem(item);
                 }
                 ofTable.add(key);
-                parts.add(new Part<>(name, 
+                parts.add(new Part<>(
+                        name,
                         item.itemBytes(),
                         write(call, stored, written.get(i), isDelete, capacity.isWanted()),
                         result -> {

@@ -63,7 +63,9 @@ final class DegradedMembers {
 
     static void find(Evidence evidence, Findings findings) {
         DegradedMembers members = new DegradedMembers(evidence);
-        boolean isExplained = members.links.hasBadLinks() || findings.hasPresentCause();
+        boolean isExplained = members.links.hasBadLinks()
+                || findings.hasPresentCause()
+                || evidence.absentMembers().stream().anyMatch(away -> !away.hasLinks());
         for (String node : members.links.running()) {
             List<Symptom> symptoms = members.reportedBy(node);
             symptoms.addAll(members.seenByPeers(node));
@@ -96,8 +98,8 @@ final class DegradedMembers {
                     "slow requests waited for it " + Findings.percent(waits.shareOf(node)) + " of their time",
                     COMPARE));
         }
-        if (vitals.get(node) instanceof Vitals own) {
-            own.delays().stream()
+        if (evidence.facts().get(node) instanceof NodeFacts facts && facts.vitals() instanceof Vitals own) {
+            Stream.concat(own.delays().stream(), Stream.of(facts.cpuWait()))
                     .filter(delay -> delay.share() > delay.harmlessShare())
                     .forEach(delay -> symptoms.add(Symptom.of(delay, own)));
         }
@@ -110,13 +112,15 @@ final class DegradedMembers {
         if (own == null) {
             return symptoms;
         }
-        Optional<Delay> behindLinks = links.delayBehindLinks(node);
         for (Delay delay : own.delays()) {
-            if (Outliers.standsOut(delay.share(), delay.harmlessShare(), usualShare(delay.what(), node))
-                    || behindLinks.equals(Optional.of(delay))) {
+            if (Outliers.standsOut(delay.share(), delay.harmlessShare(), usualShare(delay.what(), node))) {
                 symptoms.add(Symptom.of(delay, own));
             }
         }
+        links.delayBehindLinks(node)
+                .map(delay -> Symptom.of(delay, own))
+                .filter(symptom -> !symptoms.contains(symptom))
+                .ifPresent(symptoms::add);
         for (Latency latency : own.latencies()) {
             if (vitals.size() > 1 && Outliers.isMuchSlower(latency.millis(), usualMillis(latency.what(), node))) {
                 symptoms.add(new Symptom(

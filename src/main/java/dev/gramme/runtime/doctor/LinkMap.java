@@ -33,6 +33,9 @@ final class LinkMap {
     private static final int MIN_PINGS = Vitals.WINDOW_SECONDS / 2;
     private static final int MAX_FINDINGS = 3;
 
+    /** Waiting for a CPU does not explain a longer typical round trip. */
+    private static final int MAX_SCHEDULING_MILLIS = 150;
+
     /** The connection that one node opens to another. */
     record Link(String from, String to, PeerView view) {
         List<String> ends() {
@@ -54,6 +57,7 @@ final class LinkMap {
     }
 
     private final SortedMap<String, Vitals> vitals;
+    private final SortedMap<String, NodeFacts> facts;
     private final SortedSet<String> running = new TreeSet<>();
     private final List<Link> links = new ArrayList<>();
     private final double usualTrouble;
@@ -61,6 +65,7 @@ final class LinkMap {
 
     LinkMap(Evidence evidence) {
         vitals = evidence.vitals();
+        facts = evidence.facts();
         evidence.status().members().stream()
                 .filter(member -> Whereabouts.of(member, evidence).hasLinks())
                 .forEach(member -> running.add(member.id()));
@@ -129,33 +134,38 @@ final class LinkMap {
                 || Outliers.standsOut(view.troubledShare(), HARMLESS_TROUBLE, usualTrouble);
     }
 
+    private record Starved(String node, Vitals.Delay delay) {}
+
     /** The end that has lost so much time itself that its late pings say nothing about the network. */
-    private Optional<String> starvedEnd(Link link) {
+    private Optional<Starved> starvedEnd(Link link) {
         if (link.view.downSeconds() > 0 || link.view.saturatedBytesPerSecond() > 0) {
             return Optional.empty();
         }
-        // A ping waits in both directions, and one late ping spoils a whole second.
-        return link.ends().stream()
-                .max(Comparator.comparingDouble(this::starvedShare))
-                .filter(end -> 3 * starvedShare(end) > Math.max(HARMLESS_TROUBLE, link.view.troubledShare()));
-    }
-
-    private double starvedShare(String node) {
-        return starvation(node).map(Vitals.Delay::share).orElse(0.0);
-    }
-
-    private Optional<Vitals.Delay> starvation(String node) {
-        return Optional.ofNullable(vitals.get(node)).stream()
-                .flatMap(own -> own.delays().stream())
-                .filter(delay -> delay.holdsUpPings() && delay.share() > delay.harmlessShare())
-                .max(Comparator.comparingDouble(Vitals.Delay::share));
+        List<Starved> ends = new ArrayList<>();
+        for (String end : link.ends()) {
+            if (facts.get(end) instanceof NodeFacts own && own.vitals() instanceof Vitals measured) {
+                measured.delays().stream()
+                        .filter(Vitals.Delay::holdsUpPings)
+                        .forEach(delay -> ends.add(new Starved(end, delay)));
+                if (excessMillis(link.view) < MAX_SCHEDULING_MILLIS) {
+                    ends.add(new Starved(end, own.cpuWait()));
+                }
+            }
+        }
+        // A ping waits three times: to be sent, to be answered, and to be read.
+        return ends.stream()
+                .filter(end -> end.delay.share() > Math.max(end.delay.harmlessShare(), link.view.troubledShare() / 3))
+                .max(Comparator.comparingDouble(end -> end.delay.share()));
     }
 
     /** The node's own delay, if that is why one of its links looks bad. */
     Optional<Vitals.Delay> delayBehindLinks(String node) {
-        return starvation(node)
-                .filter(delay -> links.stream()
-                        .anyMatch(link -> isBad(link.view) && starvedEnd(link).equals(Optional.of(node))));
+        return links.stream()
+                .filter(link -> (link.from.equals(node) || link.to.equals(node)) && isBad(link.view))
+                .flatMap(link -> starvedEnd(link).stream())
+                .filter(end -> end.node.equals(node))
+                .map(Starved::delay)
+                .findFirst();
     }
 
     /** The worse direction of each pair of nodes that has a bad one. */

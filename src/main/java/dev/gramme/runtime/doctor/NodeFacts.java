@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastBackup null if the member has not heard of any
  * @param vitals its symptoms; null if it has only just started
  * @param failures of its clients' operations; empty before 0.8
+ * @param cpuWaitShare the largest share of the time that one of its threads has recently waited for a CPU
  */
 @RegisterForReflection
 public record NodeFacts(
@@ -46,7 +47,8 @@ public record NodeFacts(
         List<NodeProblem> problems,
         @Nullable LastBackup lastBackup,
         @Nullable Vitals vitals,
-        List<RecentFailures> failures) {
+        List<RecentFailures> failures,
+        double cpuWaitShare) {
 
     public static final ClusterReports.Topic<NodeFacts> TOPIC = new ClusterReports.Topic<>("facts", NodeFacts.class);
 
@@ -78,7 +80,8 @@ public record NodeFacts(
                 problems,
                 lastBackup,
                 vitals.latest(),
-                vitals.failures());
+                vitals.failures(),
+                vitals.cpuWaitShare());
     }
 
     /**
@@ -95,7 +98,8 @@ public record NodeFacts(
                 Rule.NODE_PROBLEM.problems(status.problems()),
                 null,
                 null,
-                List.of());
+                List.of(),
+                0);
     }
 
     /** See {@link RecentFailures#limitedTo}. */
@@ -110,6 +114,13 @@ public record NodeFacts(
                 problems,
                 lastBackup,
                 vitals,
-                failures.stream().map(each -> each.limitedTo(isBucketShown)).toList());
+                failures.stream().map(each -> each.limitedTo(isBucketShown)).toList(),
+                cpuWaitShare);
+    }
+
+    /** A busy but healthy machine has such waits too, so they only explain other symptoms. */
+    Vitals.Delay cpuWait() {
+        return new Vitals.Delay(
+                "it waited for a CPU", cpuWaitShare, 0.25, "Give it more CPU, or move other programs off its machine.");
     }
 }

@@ -51,6 +51,7 @@ final class Sampler {
         Totals now = read(nowNanos);
         double seconds = Math.max(1, nowNanos - last.nanos) / 1e9;
         Map<Measure, Double> values = new EnumMap<>(process.sample(seconds));
+        meters.setCpuWaitShare(values.getOrDefault(Measure.CPU_WAIT, 0.0) / 100);
         now.counters.forEach(
                 (measure, total) -> values.put(measure, (total - last.counters.getOrDefault(measure, 0L)) / seconds));
 

@@ -31,6 +31,7 @@ public final class LoadMeters {
 
     private final OperationTally operations;
     private final MeterRegistry registry;
+    private volatile double cpuWaitShare;
 
     public LoadMeters(MeterRegistry registry) {
         this.registry = registry;
@@ -68,6 +69,15 @@ public final class LoadMeters {
                 number("gramme.repair.keys.here") + number("gramme.repair.keys.there"),
                 disk.freeBytes(),
                 disk.sizeBytes());
+    }
+
+    /** The history measures it, which is too costly to do twice. */
+    public void setCpuWaitShare(double share) {
+        cpuWaitShare = share;
+    }
+
+    public double cpuWaitShare() {
+        return cpuWaitShare;
     }
 
     public OperationTally operations() {

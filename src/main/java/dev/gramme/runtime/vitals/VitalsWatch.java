@@ -121,6 +121,10 @@ public final class VitalsWatch implements AutoCloseable {
                         + " have its old address");
     }
 
+    public double cpuWaitShare() {
+        return meters.cpuWaitShare();
+    }
+
     public List<RecentFailures> failures() {
         return meters.operations().recent(System.nanoTime());
     }

@@ -52,6 +52,7 @@ public final class ExaminedCluster {
     Vitals.Requests requests = new Vitals.Requests(1_000, 10, 50);
     final OperationTally tally = new OperationTally(new SimpleMeterRegistry());
     long nowNanos;
+    double cpuWaitShare;
     long errors = 4;
     double pausedShare = 0.09;
     long usedResource = 89;
@@ -177,7 +178,8 @@ public final class ExaminedCluster {
                                 peers,
                                 Map.of("n2", absence),
                                 machine),
-                tally.recent(nowNanos));
+                tally.recent(nowNanos),
+                cpuWaitShare);
     }
 
     private Map<String, Vitals.PeerView> peersOf(String from) {

@@ -233,4 +233,14 @@ class SymptomsTest {
                 .asString()
                 .contains("purge-blocked", "waits for n3", "succeeded 55 s ago");
     }
+
+    @Test
+    void waiting_for_a_cpu_is_no_finding_but_explains_somewhat_slow_pings() {
+        cluster.cpuWaitShare = 0.8;
+        assertThat(titles()).isEmpty();
+        set("n1>n2", new PeerView(40, 0.2, 0, 0, null, 0, 0, 20, 0));
+        assertThat(titles()).containsExactly("n2 is degraded: it waited for a CPU 80% of the time");
+        set("n1>n2", SLOW);
+        assertThat(cluster.findings()).map(Finding::rule).containsExactly("bad-link");
+    }
 }
