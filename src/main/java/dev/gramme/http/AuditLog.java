@@ -115,7 +115,7 @@ public class AuditLog implements MeterBinder {
                 new JsonObject().put("plan", change.plan()).put("changes", String.join(", ", change.changes()));
         JsonObject line = new JsonObject()
                 .put("time", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString())
-                .put("who", "--follow " + change.source())
+                .put("who", change.source())
                 .put("what", change.plan().isEmpty() ? "POST /v1/cluster/cancel" : "POST /v1/cluster/commit")
                 .put("status", 200)
                 .put("detail", detail);

@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.ring.NodeId;
@@ -82,7 +83,8 @@ final class NodeParts {
     final NodeEnvironment environment;
     final ProblemSources problemSources;
     final PeerBridge peerBridge;
-    final Optional<FollowLoop> following;
+    final PodObserver observer;
+ final Optional<FollowLoop> following;
     final StorageWatch storageWatch;
     final BackupAge backupAge;
     final VitalsWatch vitals;
@@ -134,7 +136,8 @@ final class NodeParts {
         if (settings.followed() != null) {
             controlPlane.follow(FollowTimings.DEFAULT, settings.followedReplicas());
         }
-        control = new ControlLoop(controlPlane, environment);
+        controlPlane.evict(EvictionTimings.of(settings.evictAfter()));
+ control = new ControlLoop(controlPlane, environment);
         storage.suspendActor();
         loops = dataLoops();
 
@@ -164,10 +167,11 @@ final class NodeParts {
         storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
         environment.onNewView(storageWatch::logRebuild);
         environment.onSnapshot(background::membersChanged);
-        following = Optional.ofNullable(settings.followed())
+        observer = new PodObserver(settings.self(), dataDirectory, storage, control, loops, antiEntropy);
+ following = Optional.ofNullable(settings.followed())
                 .map(source -> new FollowLoop(
                         source,
-                        new PodObserver(settings.self(), dataDirectory, storage, control, loops, antiEntropy),
+                        observer,
                         control));
         newKeyWatch = new NewKeyWatch(newKeys, control, vertx);
         bulkDeletes = new BulkDeleteLoop(

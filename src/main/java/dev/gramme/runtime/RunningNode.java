@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.follow.AutomaticEvictions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.ContextToken;
@@ -91,8 +92,9 @@ final class RunningNode {
         this.parts = parts;
     }
 
-    /** With {@code --follow}, begins to match the ring to the wanted cluster size; {@code audit} gets each change. */
+    /** Begins the automatic ring changes, for evictions and for {@code --follow}; {@code audit} gets each change. */
     void startFollowing(Consumer<FollowedChange> audit) {
+ parts.control.watchEvictions(() -> parts.observer.observeStorage(parts.storageWatch.space().freeBytes()), new AutomaticEvictions(parts.control, audit)::change);
         parts.following.ifPresent(
                 loop -> loop.start(audit, parts.environment.stopOnFailureOf("reading the size of the cluster")));
     }

@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * @param announced the settings that are compared with those of the other nodes
  * @param followed where the node reads the wanted number of nodes; null without {@code --follow}
  * @param followedReplicas the N that the ring should reach; 0 without {@code --follow-replicas}
+ * @param evictAfter how long a member may be down before it is evicted; zero never evicts
  * @param partitions Q
  * @param replicas N of the first ring
  * @param capsQuorums whether an R or W above N counts as N
@@ -65,7 +66,7 @@ record ServerSettings(
         InitialMembership initialMembership,
         AnnouncedSettings announced,
         @Nullable SizeSource followed,
-        int followedReplicas,
+        int followedReplicas, Duration evictAfter,
         int partitions,
         int replicas,
         boolean capsQuorums,
@@ -113,7 +114,7 @@ record ServerSettings(
                     config.get(Settings.FOLLOW)
                             .map(source -> SizeSource.of(source, self, System.getenv()))
                             .orElse(null),
-                    config.get(Settings.FOLLOW_REPLICAS).orElse(0),
+                    config.get(Settings.FOLLOW_REPLICAS).orElse(0), config.get(Settings.EVICT_AFTER),
                     config.get(Settings.PARTITIONS),
                     config.get(Settings.REPLICAS),
                     config.get(Settings.CAP_QUORUMS),

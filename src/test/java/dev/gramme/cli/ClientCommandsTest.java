@@ -291,7 +291,7 @@ class ClientCommandsTest {
     }
 
     private static Reply status(Member... members) {
-        RingHead ring = new RingHead(1, "", 1, 8, List.of("n1"));
+        RingHead ring = new RingHead(1, "", 1, 8, List.of("n1"), null);
         PurgeSums purges = new PurgeSums(0, 0, null, List.of());
         return Reply.json(new String(
                 Json.write(new ClusterStatus(
@@ -308,7 +308,7 @@ class ClientCommandsTest {
                         0,
                         List.of(),
                         List.of(members),
-                        List.of())),
+                        List.of(), null)),
                 StandardCharsets.UTF_8));
     }
 

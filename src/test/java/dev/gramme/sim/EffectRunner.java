@@ -96,7 +96,8 @@ final class EffectRunner {
             case ControlEffect.Administered done -> requests.answer(done);
             case ControlEffect.Followed followed ->
                 cluster.statefulSet().orElseThrow().decided(node, process, followed.decision());
-            case ControlEffect.Stop stop -> stop(stop);
+            case ControlEffect.ChangeRing change -> process.administer(change.command(), process::note);
+ case ControlEffect.Stop stop -> stop(stop);
         }
     }
 

@@ -80,6 +80,10 @@ final class MemberScenarios {
             Scenario.of("one owner in each site", Fault.FAR_ZONES, Fault.CUT_SITE)
                     .withNodes(5, 7));
 
+    private static final List<Scenario> EVICTIONS = List.of(
+ Scenario.changing("members are evicted", Fault.EVICT).with(Feature.DOCUMENTS, Feature.STRONG_KEYS),
+ Scenario.of("tombstone purges despite evictions", Fault.EVICT_AUTOMATICALLY).with(Workload.MANY_DELETES).withFaultSeconds(22));
+
     /** Clusters that follow the size of a StatefulSet. */
     private static final List<Scenario> PODS = List.of(
             Scenario.of("pods are scaled by a flaky API", Fault.SCALE_PODS, Fault.FLAKY_API)
@@ -160,7 +164,7 @@ final class MemberScenarios {
             resized("N changes in three sites", Fault.FAR_ZONES, Fault.CUT_SITE, Fault.LOSE_VERSIONS));
 
     static final List<Scenario> ALL = Stream.of(
-                    SCENARIOS, FEWER_COPIES, PODS, SITES, PLACEMENT, List.of(WIDE, MISSED_BUCKETS, INTERRUPTED_SCALING))
+                    SCENARIOS, FEWER_COPIES, EVICTIONS, PODS, SITES, PLACEMENT, List.of(WIDE, MISSED_BUCKETS, INTERRUPTED_SCALING))
             .flatMap(List::stream)
             .toList();
 

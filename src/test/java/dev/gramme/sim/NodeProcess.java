@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.faults.Evictions;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.GetCommand;
@@ -190,6 +191,10 @@ public final class NodeProcess {
         selfChanged();
         resolveSeeds();
         streams.begin();
+ if (cluster.scenario().hasEvictions()) {
+ control.evict(Evictions.timings(cluster.scenario()));
+ Evictions.observe(node, this);
+ }
         cluster.statefulSet().ifPresent(set -> {
             control.follow(SimStatefulSet.TIMINGS, set.wantedReplicas());
             set.started(node, this);

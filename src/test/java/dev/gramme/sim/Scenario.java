@@ -95,7 +95,11 @@ public record Scenario(
         return faults.contains(Fault.CHANGE_REPLICAS) || faults.contains(Fault.INTERRUPT_SCALING);
     }
 
-    boolean hasPods() {
+    public boolean hasEvictions() {
+ return has(Fault.EVICT) || has(Fault.EVICT_AUTOMATICALLY);
+ }
+
+ boolean hasPods() {
         return Fault.OF_PODS.stream().anyMatch(faults::contains);
     }
 

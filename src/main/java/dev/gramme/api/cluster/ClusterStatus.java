@@ -46,7 +46,9 @@ public record ClusterStatus(
 
         @Schema(description = "Absent unless the nodes have --zone-round-trip.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        List<Site> sites) {
+        List<Site> sites,
+
+ @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvictedMember eviction) {
     public ClusterStatus {
         sites = sites == null ? List.of() : sites;
     }

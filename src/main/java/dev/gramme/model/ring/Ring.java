@@ -1,5 +1,7 @@
 package dev.gramme.model.ring;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -29,6 +31,7 @@ public final class Ring {
     private final SortedSet<NodeId> memberIds;
     private final List<List<NodeId>> owners;
     private final SortedMap<NodeId, Integer> ownedPartitions = new TreeMap<>();
+    private final @Nullable Eviction eviction;
     private final long hash;
 
     /**
@@ -39,6 +42,11 @@ public final class Ring {
      * @throws IllegalArgumentException if an owner is not a member, or appears twice in one list
      */
     public Ring(long version, int replicas, SortedMap<NodeId, RingMember> members, List<List<NodeId>> owners) {
+        this(version, replicas, members, owners, null);
+    }
+
+    private Ring(long version, int replicas, SortedMap<NodeId, RingMember> members, List<List<NodeId>> owners, @Nullable Eviction eviction) {
+        this.eviction = eviction;
         this.version = version;
         this.replicas = replicas;
         TreeMap<NodeId, RingMember> byId = new TreeMap<>(members);
@@ -116,6 +124,33 @@ public final class Ring {
     /** Returns one list for each partition; unmodifiable. */
     public List<List<NodeId>> owners() {
         return owners;
+    }
+
+    public @Nullable Eviction eviction() {
+        return eviction;
+    }
+
+    /** Returns the evicted member, which is not among the {@link #members}; null if there is none. */
+    public @Nullable NodeId evicted() {
+        return eviction == null ? null : eviction.member().id();
+    }
+
+    public boolean isEvicted(NodeId node) {
+        return node.equals(evicted());
+    }
+
+    /** Returns the evicted member if it owned this partition; otherwise null. */
+    public @Nullable NodeId evictedOwner(int partition) {
+        return eviction != null && eviction.partitions().get(partition) ? evicted() : null;
+    }
+
+    /** Whether the node is a member, or is evicted. */
+    public boolean lists(NodeId node) {
+        return members.containsKey(node) || isEvicted(node);
+    }
+
+    public Ring withEviction(@Nullable Eviction other) {
+        return Objects.equals(other, eviction) ? this : new Ring(version, replicas, members, owners, other);
     }
 
     /** Whether this is the first ring of a cluster that one node has founded alone. */
@@ -203,7 +238,7 @@ public final class Ring {
                 && hash == ring.hash
                 && version == ring.version
                 && replicas == ring.replicas
-                && members.equals(ring.members)
+                && members.equals(ring.members) && Objects.equals(eviction, ring.eviction)
                 && owners.equals(ring.owners);
     }
 
@@ -215,6 +250,6 @@ public final class Ring {
     @Override
     public String toString() {
         return "Ring[version=" + version + ", replicas=" + replicas + ", members=" + members.keySet() + ", partitions="
-                + partitions() + "]";
+                + partitions() + (eviction == null ? "" : ", evicted=" + evicted()) + "]";
     }
 }

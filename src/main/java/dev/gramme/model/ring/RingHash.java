@@ -19,9 +19,7 @@ public final class RingHash {
         fold.add(ring.replicas());
         fold.add(ring.members().size());
         for (RingMember member : ring.members().values()) {
-            fold.add(member.id().name());
-            fold.add(member.zone());
-            fold.add(member.weight());
+            fold.add(member);
         }
         fold.add(ring.partitions());
         for (List<NodeId> owners : ring.owners()) {
@@ -29,6 +27,11 @@ public final class RingHash {
             for (NodeId owner : owners) {
                 fold.add(owner.name());
             }
+        }
+        if (ring.eviction() instanceof Eviction eviction) {
+            fold.add(eviction.member());
+            eviction.partitions().stream().forEach(fold::add);
+            fold.add(eviction.isAutomatic() ? 1 : 0);
         }
         return fold.hash;
     }
@@ -47,6 +50,12 @@ public final class RingHash {
             fold.add(node.name());
         }
         return fold.hash;
+    }
+
+    private void add(RingMember member) {
+        add(member.id().name());
+        add(member.zone());
+        add(member.weight());
     }
 
     private void add(String text) {

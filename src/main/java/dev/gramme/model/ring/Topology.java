@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Phase#READY}, and the new owners from then on. Both kinds of reads find what writes in both phases have
  * stored, so no acknowledged write is unreadable at any moment.
  *
- * <p>A member is <em>excluded</em> if an operator has declared it permanently gone, so that nobody waits for it.
+ * <p>A member is <em>excluded</em> if an operator has declared it permanently gone, or if it is being evicted, so
+ * that nobody waits for it.
  *
  * @param epoch counts the topologies that this node has used since its start, so that each of the node's data loops can
  *     report which one it has switched to
@@ -255,6 +256,26 @@ public record Topology(
         SortedSet<NodeId> members = new TreeSet<>(settled.memberIds());
         members.addAll(latest().memberIds());
         return Collections.unmodifiableSortedSet(members);
+    }
+
+    /** Returns the member that either ring calls evicted; null if there is none. */
+    public @Nullable NodeId evicted() {
+        return settled.evicted() instanceof NodeId evicted ? evicted : latest().evicted();
+    }
+
+    /** Whether the transition evicts an owner of the partition, whose copy is out of reach but not lost. */
+    public boolean evictsOwnerOf(int partition) {
+        return latest().evicted() instanceof NodeId evicted && settled.owns(evicted, partition);
+    }
+
+    /** Returns the nodes that the cluster must not forget, in order of id. */
+    public SortedSet<NodeId> membersAndEvicted() {
+        if (!(settled.evicted() instanceof NodeId evicted)) {
+            return members();
+        }
+        SortedSet<NodeId> all = new TreeSet<>(members());
+        all.add(evicted);
+        return Collections.unmodifiableSortedSet(all);
     }
 
     /** Returns the members that each phase waits for. */

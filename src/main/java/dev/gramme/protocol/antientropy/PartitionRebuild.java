@@ -262,15 +262,15 @@ final class PartitionRebuild {
 
     /**
      * Whether an incomplete partition has been compared with every other settled owner that a change in progress does
-     * not exclude.
+     * not exclude. One that it evicts still counts, because nobody has given up its writes.
      */
     boolean isComparedWithAllButExcluded(int partition, ClusterView view) {
         Rebuild rebuild = rebuilds.get(partition);
         return rebuild != null
                 && rebuild.isFor(incompletePartitions.lossOf(partition), view.topology())
                 && view.topology().settled().owners(partition).stream()
-                        .allMatch(owner ->
-                                owner.equals(self) || !view.serves(owner) || rebuild.comparedWith.contains(owner));
+                        .filter(owner -> view.serves(owner) || view.topology().latest().isEvicted(owner))
+ .allMatch(owner -> owner.equals(self) || rebuild.comparedWith.contains(owner));
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.catalogue;
 
+import java.util.stream.Stream;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.RequestOptions;
@@ -20,9 +21,14 @@ import java.util.stream.IntStream;
  *
  * <p>Ask before the change, and again with the members that have not confirmed it.
  *
- * @param ids the members that have not confirmed that they have this node's catalogue
+ * @param ids the members that have not confirmed that they have this node's catalogue. An evicted member is
+ *     added, because it may still serve by its old ring
  */
 public record AbsentMembers(List<NodeId> ids, ClusterView view) {
+    public AbsentMembers {
+        ids = Stream.concat(ids.stream(), Stream.ofNullable(view.topology().evicted())).distinct().toList();
+    }
+
 
     /** @param before the bucket as the absent members know it */
     public Optional<Objection> objectionToStrong(BucketProperties before) {

@@ -213,6 +213,9 @@ public final class Formats {
     /** Asking an owner whether it lacks all keys of a restored page. */
     public static final int ABSENCE_REQUESTS = 17;
 
+    /** Rings with an evicted member, and the polls before an automatic eviction or rejoin. */
+    public static final int EVICTIONS = 18;
+
     /** The error on which a node stops. */
     public static final int LAST_WORDS = 17;
 

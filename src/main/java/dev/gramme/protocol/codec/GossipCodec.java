@@ -162,6 +162,9 @@ public final class GossipCodec {
         if (format >= Formats.CLUSTER_IDS) {
             out.optional(m.provenance(), provenance -> writeProvenance(out, provenance));
         }
+        if (format >= Formats.EVICTIONS && m.ring() instanceof RingSnapshot ring) {
+            RingSnapshotCodec.writeEvictions(out, ring);
+        }
     }
 
     static Message.Sync readSync(ByteReader in, int format) {
@@ -176,8 +179,27 @@ public final class GossipCodec {
         AccessKeyTable accessKeys =
                 format >= Formats.ACCESS_KEYS && in.flag("access keys") ? AccessKeyCodec.read(in, format) : null;
         Provenance provenance = format >= Formats.CLUSTER_IDS && in.flag("a provenance") ? readProvenance(in) : null;
+        if (format >= Formats.EVICTIONS && ring != null) {
+            ring = RingSnapshotCodec.readEvictions(in, ring);
+        }
         return new Message.Sync(
                 cluster, partitions, replicas, lineage, answers, gossip, ring, buckets, accessKeys, provenance);
+    }
+
+    static void writeEvictionQuestion(ByteWriter out, Message.EvictionQuestion m) {
+        FieldCodec.writeNode(out.int64(m.round()).varint(m.ringVersion()), m.member()).text(m.obstacle());
+    }
+
+    static Message.EvictionQuestion readEvictionQuestion(ByteReader in) {
+        return new Message.EvictionQuestion(in.int64("a round"), in.varint("version of a ring"), FieldCodec.readNode(in), in.text("an obstacle"));
+    }
+
+    static void writeEvictionAnswer(ByteWriter out, Message.EvictionAnswer m) {
+        out.int64(m.round()).u8(m.consent().ordinal()).int64(m.freeBytes());
+    }
+
+    static Message.EvictionAnswer readEvictionAnswer(ByteReader in) {
+        return new Message.EvictionAnswer(in.int64("a round"), FieldCodec.readConstant(in, "consent", Message.EvictionAnswer.Consent.values()), in.int64("free bytes"));
     }
 
     private static void writeProvenance(ByteWriter out, Provenance m) {

@@ -1,5 +1,8 @@
 package dev.gramme.protocol.codec;
 
+import java.util.BitSet;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.NodeId;
@@ -50,7 +53,7 @@ final class RingCodec {
         out.count(ring.members().size());
         for (RingMember member : ring.members().values()) {
             index.put(member.id(), index.size());
-            FieldCodec.writeNode(out, member.id()).text(member.zone()).count(member.weight());
+            writeMember(out, member);
         }
         int width = Math.min(ring.replicas(), index.size());
         for (List<NodeId> owners : ring.owners()) {
@@ -93,15 +96,40 @@ final class RingCodec {
         TreeMap<NodeId, RingMember> members = new TreeMap<>();
         for (int i = 0; i < size; i++) {
             NodeId id = FieldCodec.readNodeAfter(in, i == 0 ? null : ids.get(i - 1));
-            String zone = in.text("zone");
-            int weight = in.count("weight", RingMember.MAX_WEIGHT);
-            if (weight < 1) {
-                throw in.malformed("a weight of 0 for " + id);
-            }
             ids.add(id);
-            members.put(id, new RingMember(id, zone, weight));
+ members.put(id, readMember(in, id));
         }
         return members;
+    }
+
+    private static ByteWriter writeMember(ByteWriter out, RingMember member) {
+        return FieldCodec.writeNode(out, member.id()).text(member.zone()).count(member.weight());
+    }
+
+    private static RingMember readMember(ByteReader in, NodeId id) {
+        String zone = in.text("zone");
+        int weight = in.count("weight", RingMember.MAX_WEIGHT);
+        if (weight < 1) {
+            throw in.malformed("a weight of 0 for " + id);
+        }
+        return new RingMember(id, zone, weight);
+    }
+
+    static void writeEviction(ByteWriter out, Ring ring) {
+        out.optional(ring.eviction(), eviction -> writeMember(out, eviction.member()).bytes(Bytes.of(eviction.partitions().toByteArray())).flag(eviction.isAutomatic()));
+    }
+
+    static Ring readEviction(ByteReader in, Ring ring) {
+        if (!in.flag("an eviction")) {
+            return ring;
+        }
+        RingMember member = readMember(in, FieldCodec.readNode(in));
+        Bytes bits = in.bytes("partitions of an evicted member");
+        BitSet partitions = BitSet.valueOf(bits.array());
+        if (ring.lists(member.id()) || partitions.length() > ring.partitions() || partitions.toByteArray().length != bits.size()) {
+            throw in.malformed("an eviction of " + member.id() + " that does not fit " + ring);
+        }
+        return ring.withEviction(new Eviction(member, partitions, in.flag("an automatic eviction")));
     }
 
     private static List<NodeId> readOwners(ByteReader in, List<NodeId> ids, int width) {

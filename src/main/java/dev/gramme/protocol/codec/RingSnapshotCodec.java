@@ -94,6 +94,31 @@ public final class RingSnapshotCodec {
         return new RingSnapshot(settled, proposal, staged);
     }
 
+    /** Whether an eviction is staged, proposed or in force, so that the table needs {@link Formats#EVICTIONS}. */
+    public static boolean hasEviction(RingSnapshot table) {
+        return table.settled().eviction() != null
+                || (table.proposal() instanceof Proposal proposal && proposal.target() instanceof Ring target && target.eviction() != null)
+                || table.staged().stream().anyMatch(change -> change.kind() == StagedChange.Kind.EVICT);
+    }
+
+    /** Writes the evictions of both rings, which {@link #write} leaves out. */
+    public static void writeEvictions(ByteWriter out, RingSnapshot table) {
+        RingCodec.writeEviction(out, table.settled());
+        if (table.proposal() instanceof Proposal proposal && proposal.target() instanceof Ring target) {
+            RingCodec.writeEviction(out, target);
+        }
+    }
+
+    /** Adds the evictions to the result of {@link #read}. */
+    public static RingSnapshot readEvictions(ByteReader in, RingSnapshot table) {
+        Ring settled = RingCodec.readEviction(in, table.settled());
+        Proposal proposal = table.proposal();
+        if (proposal != null && proposal.target() instanceof Ring target) {
+            proposal = new Proposal(proposal.number(), proposal.proposer(), proposal.base(), RingCodec.readEviction(in, target), proposal.excluded());
+        }
+        return new RingSnapshot(settled, proposal, table.staged());
+    }
+
     private static void writeProposal(ByteWriter out, Ring settled, Proposal proposal) {
         Ring target = proposal.target();
         if (proposal.base() != settled.version() || (target != null && target.partitions() != settled.partitions())) {

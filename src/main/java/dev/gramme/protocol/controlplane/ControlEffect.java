@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane;
 
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
@@ -103,6 +104,9 @@ public sealed interface ControlEffect extends Effect {
      * match a Kubernetes StatefulSet. If it is to create the first ring, the control plane has done that already.
      */
     record Followed(FollowDecision decision) implements ControlEffect {}
+
+    /** Send this command about an eviction back as {@link ControlEvent.Administer}, as if an operator had given it. */
+    record ChangeRing(ClusterCommand command) implements ControlEffect {}
 
     /** This node must stop, because it can't be part of the cluster. */
     record Stop(String reason) implements ControlEffect {}

@@ -79,6 +79,14 @@ public sealed interface ControlEvent extends Event {
     /** The approximate size of the states that this node holds as an owner, in bytes. Reported periodically. */
     record StoredBytesChanged(long bytes) implements ControlEvent {}
 
+    /**
+     * The state of this node's storage, on which evictions depend. Reported once a second.
+     *
+     * @param isComplete whether none of its partitions may have lost data
+     * @param isEmpty whether it has nothing left to hand off
+     */
+    record StorageObserved(boolean isComplete, boolean isEmpty, long freeBytes) implements ControlEvent {}
+
     /** The commit log has fsynced more records since this was last reported. */
     record LogAdvanced() implements ControlEvent {}
 

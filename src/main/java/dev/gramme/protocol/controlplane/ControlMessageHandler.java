@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane;
 
+import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
@@ -149,6 +150,10 @@ final class ControlMessageHandler implements MembershipEffects {
         return new MemberStatusEvaluator(settings, swim, discovery, topology);
     }
 
+    KnownCluster cluster() {
+        return new KnownCluster(ring.topology(), swim.records(), members(ring.topology()).livenessOfAll(), settings.timings().zoneRoundTripMillis() > 0);
+    }
+
     /** Must be called first for each event. */
     void beginEvent(Now time) {
         now = time;
@@ -164,7 +169,7 @@ final class ControlMessageHandler implements MembershipEffects {
 
     void tick() {
         swim.tick();
-        if (swim.forget(ring.topology().members()::contains)) {
+        if (swim.forget(ring.topology().membersAndEvicted()::contains)) {
             tables.forgetRemovedMembers();
             lookForRingMembers();
         }
@@ -299,7 +304,7 @@ final class ControlMessageHandler implements MembershipEffects {
      */
     private void lookForRingMembers() {
         if (ring.topology().settled().version() > 0) {
-            discovery.retain(ring.topology().members());
+            discovery.retain(ring.topology().membersAndEvicted());
         }
     }
 

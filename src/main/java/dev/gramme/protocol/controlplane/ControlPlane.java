@@ -1,5 +1,9 @@
 package dev.gramme.protocol.controlplane;
 
+import java.time.Duration;
+import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
+import dev.gramme.protocol.controlplane.eviction.Evictor;
+import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.bucket.BucketProperties;
@@ -75,7 +79,8 @@ public final class ControlPlane {
     private final SortedMap<NodeId, String> persistedBridges;
     private final ViewPublisher publisher;
     private @Nullable ControlMessageHandler controlMessageHandler;
-    private boolean hasStarted;
+    private Evictor evictor;
+ private boolean hasStarted;
     private boolean stopping;
     /** The value of {@link #changes} when the ring was last given the members' descriptors. */
     private long memberChangesSeenByRing = -1;
@@ -105,6 +110,7 @@ public final class ControlPlane {
         this.self = new LocalMemberDescriptor(settings);
         this.clusterJoin = new ClusterJoin(settings.self(), ring);
         this.sizeFollowing = new SizeFollowing(settings, ring);
+ this.evictor = new Evictor(settings.self(), settings.bootId(), EvictionTimings.of(Duration.ZERO));
         this.clocks = new ClockWatch(
                 settings.self(),
                 settings.bootId(),
@@ -122,6 +128,11 @@ public final class ControlPlane {
      */
     public void follow(FollowTimings timings, int wantedReplicas) {
         sizeFollowing.begin(timings, wantedReplicas);
+    }
+
+    /** Turns automatic evictions on, if the timings say so. Call it before the first event. */
+    public void evict(EvictionTimings timings) {
+        evictor = new Evictor(settings.self(), settings.bootId(), timings);
     }
 
     /**
@@ -157,7 +168,9 @@ public final class ControlPlane {
             }
             case ControlEvent.Received(NodeId from, Message.Clock clock) ->
                 clocks.receive(from, clock, machine, messages::send);
-            case ControlEvent.PodObserved pod ->
+            case ControlEvent.StorageObserved own -> evictor.observed(own, messages.cluster(), now.nanos(), effects);
+ case ControlEvent.Received(NodeId from, Message.EvictionPoll poll) -> evictor.received(from, poll, messages.cluster(), now.nanos(), effects);
+ case ControlEvent.PodObserved pod ->
                 effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
             case ControlEvent.Received(NodeId from, Message.PodPoll poll) ->
                 effects.addAll(sizeFollowing.received(from, poll, messages, now));
@@ -245,7 +258,8 @@ public final class ControlPlane {
     public ClusterSnapshot snapshot(Now now) {
         ControlMessageHandler messages = messages(now);
 
-        RingStatus status = ring.status(new TreeMap<>(messages.swim().records()), liveness(messages), now);
+        KnownCluster cluster = messages.cluster();
+ RingStatus status = ring.status(cluster.records(), cluster.liveness(), now).withEviction(evictor.status(cluster));
         return messages.members(status.topology())
                 .snapshot(
                         messages.memberWarnings(),
@@ -296,6 +310,7 @@ public final class ControlPlane {
             SortedMap<NodeId, MemberDescriptor> records =
                     new TreeMap<>(messages.swim().records());
             ClusterCommandOutcome answer = ring.administer(command, records, liveness(messages));
+ evictor.administered(command, answer);
             effects.add(new ControlEffect.Administered(asked.request(), answer));
         }
     }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane;
 
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.RingMember;
@@ -75,7 +76,7 @@ public final class MemberStatusEvaluator {
     }
 
     private SortedSet<NodeId> allNodes() {
-        SortedSet<NodeId> allNodes = new TreeSet<>(topology.members());
+        SortedSet<NodeId> allNodes = new TreeSet<>(topology.membersAndEvicted());
         allNodes.addAll(swim.records().keySet());
         return allNodes;
     }
@@ -164,6 +165,9 @@ public final class MemberStatusEvaluator {
         if (latest != null) {
             return latest;
         }
-        return settled != null ? settled : new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
+        if (topology.settled().eviction() instanceof Eviction eviction && eviction.member().id().equals(id)) {
+ return eviction.member();
+ }
+ return settled != null ? settled : new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
     }
 }

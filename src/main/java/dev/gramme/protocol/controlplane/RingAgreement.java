@@ -356,7 +356,7 @@ public final class RingAgreement {
             identity = identity.predatingIds();
         }
         adoptFirst(ringBootstrap.membersChanged(records));
-        bridges = RingGossip.bridges(transition.topology().members(), settings.self(), records, bridges);
+        bridges = RingGossip.bridges(transition.topology().membersAndEvicted(), settings.self(), records, bridges);
         advance();
     }
 

@@ -48,13 +48,13 @@ final class SizeFollowing implements SizeFollower.Out {
             // The members will neither take this pod's data nor give it a turn.
             return List.of(new ControlEffect.Followed(FollowDecision.STOP));
         }
-        Objects.requireNonNull(follower).observed(observation, cluster(messages), now.nanos(), this);
+        Objects.requireNonNull(follower).observed(observation, messages.cluster(), now.nanos(), this);
         return takeEffects();
     }
 
     List<ControlEffect> received(NodeId from, Message.PodPoll poll, ControlMessageHandler messages, Now now) {
         if (follower != null) {
-            follower.received(from, poll, cluster(messages), now.nanos(), this);
+            follower.received(from, poll, messages.cluster(), now.nanos(), this);
         } else if (!poll.isAnswer()) {
             send(from, SizeFollower.answerOfBystander(poll, hasRing()));
         }
@@ -79,13 +79,7 @@ final class SizeFollowing implements SizeFollower.Out {
         return ring.topology().settled().version() > 0;
     }
 
-    private KnownCluster cluster(ControlMessageHandler messages) {
-        return new KnownCluster(
-                ring.topology(),
-                messages.swim().records(),
-                messages.members(ring.topology()).livenessOfAll(),
-                settings.timings().zoneRoundTripMillis() > 0);
-    }
+    
 
     private List<ControlEffect> takeEffects() {
         List<ControlEffect> taken = List.copyOf(effects);

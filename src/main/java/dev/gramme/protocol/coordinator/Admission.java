@@ -45,8 +45,7 @@ public final class Admission {
      *
      * @param needed R
      */
-    public static GetOutcome.@Nullable Failed refusal(
-            int needed, Quorum quorum, EventContext event, CoordinatorContext context) {
+    public static GetOutcome.@Nullable Failed refusal(int needed, Quorum quorum, int partition, EventContext event, CoordinatorContext context) {
         int replicas = event.cluster().view().ring().replicas();
         if (context.operations().isFull()) {
             event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
@@ -57,6 +56,9 @@ public final class Admission {
         }
         if (!isConfirmedFor(quorum, event.cluster().view())) {
             return new GetOutcome.Failed(Failure.UNAVAILABLE, context.self() + RING_UNCONFIRMED);
+        }
+        if (QuorumRules.neededEvictedOwner(needed, quorum, event.cluster().view(), partition) instanceof NodeId owner) {
+            return new GetOutcome.Failed(Failure.UNAVAILABLE, evicted("r", needed, owner));
         }
         return null;
     }
@@ -153,6 +155,13 @@ public final class Admission {
         if (!isConfirmedFor(request.quorum(), event.cluster().view())) {
             return failed(Failure.UNAVAILABLE, self + RING_UNCONFIRMED);
         }
+        ClusterView view = event.cluster().view();
+        if (view.topology().evicted() != null) {
+            int w = QuorumRules.ofPut(request.write().options(), event.cluster().bucket(request.key().bucket()), view.topology().latest());
+            if (QuorumRules.neededEvictedOwner(w, request.quorum(), view, request.partition()) instanceof NodeId owner) {
+                return failed(Failure.UNAVAILABLE, evicted("w", w, owner));
+            }
+        }
         if (!(request.freesSpace()
                 ? context.local().takesDeletes()
                 : context.local().isWritable())) {
@@ -185,6 +194,10 @@ public final class Admission {
     /** @param quorum "r" or "w" */
     private static String impossible(String quorum, int needed, int replicas) {
         return quorum + "=" + needed + " is impossible: it must be from 1 to " + replicas + ", the number of replicas";
+    }
+
+    private static String evicted(String quorum, int needed, NodeId owner) {
+        return "a strict " + quorum + "=" + needed + " needs all owners, including the evicted " + owner + ": use a majority, or wait until " + owner + " has rejoined or is removed";
     }
 
     private static String tooFew(String quorum, int needed, int reachable, Quorum kind) {

@@ -1,5 +1,7 @@
 package dev.gramme.protocol.coordinator;
 
+import dev.gramme.model.ring.NodeId;
+import org.jspecify.annotations.Nullable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.request.Quorum;
@@ -60,5 +62,16 @@ public final class QuorumRules {
     /** R and W are from 1 to N: there are no more replicas to reply. */
     public static boolean isPossible(int needed, int replicas) {
         return needed >= 1 && needed <= replicas;
+    }
+
+    /**
+     * Returns the evicted member without which a request can't be served; null if there is none. A strict quorum of all
+     * N owners promises to overlap with any single owner, and the evicted one may still serve such requests alone.
+     *
+     * @param needed R or W
+     */
+    public static @Nullable NodeId neededEvictedOwner(int needed, Quorum quorum, ClusterView view, int partition) {
+        Ring ring = view.topology().latest();
+        return quorum == Quorum.STRICT && needed >= ring.replicas() ? ring.evictedOwner(partition) : null;
     }
 }

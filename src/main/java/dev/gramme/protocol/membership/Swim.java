@@ -373,6 +373,7 @@ public final class Swim {
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
+case Message.EvictionPoll ignored -> {}
             case Message.LastWords ignored -> {}
         }
     }
@@ -394,6 +395,7 @@ public final class Swim {
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
+case Message.EvictionPoll ignored -> {}
             case Message.LastWords ignored -> {}
         }
     }

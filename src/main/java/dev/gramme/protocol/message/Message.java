@@ -111,6 +111,17 @@ public sealed interface Message
      */
     record PodPoll(long round, boolean isAnswer, PodStatus sender) implements Control {}
 
+    /** The poll before a member is evicted, or rejoins, without an operator. */
+    sealed interface EvictionPoll extends Control {}
+
+    /** @param obstacle why the previous poll changed nothing, so that every node can tell operators */
+    record EvictionQuestion(long round, long ringVersion, NodeId member, String obstacle) implements EvictionPoll {}
+
+    record EvictionAnswer(long round, Consent consent, long freeBytes) implements EvictionPoll {
+        /** The order of the constants is part of the wire format. */
+        public enum Consent { GIVEN, OTHER_RING, NO_SETTING, TOO_EARLY, INCOMPLETE, NOT_EMPTY }
+    }
+
     /** The error that stops the sender, or keeps it from starting. It is only shown to operators. */
     record LastWords(String error) implements Control {}
 

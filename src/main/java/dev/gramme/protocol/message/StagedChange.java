@@ -34,6 +34,11 @@ public record StagedChange(
         this(node, number, base, kind, weight, successor, "", 0);
     }
 
+    /** Whether the change declares its node permanently gone. */
+    public boolean isForced() {
+        return kind == Kind.REMOVE || kind == Kind.REPLACE;
+    }
+
     public StagedChange withNumber(long other) {
         return new StagedChange(node, other, base, kind, weight, successor, zone, replicas);
     }
@@ -55,6 +60,8 @@ public record StagedChange(
         /** The node gets another zone. Since format 15. */
         ZONE,
         /** The ring gets another N. Since format 15. */
-        REPLICAS
+        REPLICAS,
+        /** As {@link #REMOVE}, but the ring remembers the node, and discards nothing that it holds. Since format 18. */
+        EVICT
     }
 }

@@ -32,8 +32,11 @@ final class PurgeRoundNodes {
         return hash;
     }
 
-    /** Whether rounds may run now, which is only while no change of the ring is in progress. */
+    /**
+     * Whether rounds may run now. They wait for a change of the ring, and for an evicted member, which would have to
+     * discard its data if it missed one.
+     */
     static boolean canPurge(ClusterView view) {
-        return view.topology().target() == null;
+        return view.topology().target() == null && view.topology().evicted() == null;
     }
 }

@@ -92,7 +92,8 @@ public final class PartitionCleanup {
         for (int p : loopPartitions.among(next.settled().partitions())) {
             boolean isOwned = next.settled().owns(self, p);
             boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
-            filledByOwners.set(p, !isOwned && (filledByOwners.get(p) || isGainedEmpty));
+            // An evicted member may have missed the end of the change that filled the partition.
+ filledByOwners.set(p, !isOwned && !next.latest().isEvicted(self) && (filledByOwners.get(p) || isGainedEmpty));
             boolean mayHaveLoneWrites =
                     hasRejoined && (isStart || next.gains(self, p)) && !filledByOwners.get(p) && transferStore.holds(p);
             notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || mayHaveLoneWrites));

@@ -28,6 +28,7 @@ final class SourceSelection {
     private final List<NodeId> firstSources;
     private final List<NodeId> otherOwners;
     private final List<NodeId> remainingOwners;
+ private final boolean isOwnerEvicted;
 
     private List<NodeId> sources;
 
@@ -42,8 +43,10 @@ final class SourceSelection {
      * @param otherOwners the owners that together replace the only source if it can't read its store; empty if there
      *     are none
      * @param remainingOwners all owners that can be asked
+     * @param isOwnerEvicted whether a further owner may hold what an incomplete source lacks. The transfer then waits
      */
-    SourceSelection(List<NodeId> sources, List<NodeId> otherOwners, List<NodeId> remainingOwners) {
+    SourceSelection(List<NodeId> sources, List<NodeId> otherOwners, List<NodeId> remainingOwners, boolean isOwnerEvicted) {
+ this.isOwnerEvicted = isOwnerEvicted;
         this.firstSources = sources;
         this.sources = sources;
         this.otherOwners = otherOwners;
@@ -79,7 +82,7 @@ final class SourceSelection {
     /** Counts a refusal of the current source. Returns whether other sources have replaced it because of that. */
     boolean refused(ReplicaStatus reason) {
         refusals++;
-        if (refusals < MAX_REFUSALS) {
+        if (refusals < MAX_REFUSALS || isOwnerEvicted) {
             return false;
         }
         List<NodeId> replacement = replacementAfter(reason);

@@ -6,7 +6,7 @@ import java.util.List;
  * The CDI event, for the audit log, of a ring change that this node has committed by itself. With {@code --follow},
  * nodes join and leave automatically to match a wanted number of nodes.
  *
- * @param source where that number was read: a file, or {@code statefulset/NAME}
+ * @param source {@code --follow} with its value, or "eviction" if a member is evicted or rejoins
  * @param plan the id of the committed set of changes; empty if a change was withdrawn
  * @param changes such as "join gramme-3"
  */

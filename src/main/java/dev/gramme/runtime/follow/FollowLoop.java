@@ -116,14 +116,14 @@ public final class FollowLoop implements AutoCloseable {
         administer(command, outcome -> {
             RingPlan plan = Objects.requireNonNull(outcome.plan());
             audit.accept(new FollowedChange(
-                    source.toString(),
+                    "--follow " + source,
                     plan.id(),
                     plan.changes().stream().map(FollowLoop::describe).toList()));
             plan.warnings().forEach(warning -> LOG.warnf("plan %s: %s", plan.id(), warning));
         });
     }
 
-    private static String describe(StagedChange change) {
+    static String describe(StagedChange change) {
         return change.kind().name().toLowerCase(Locale.ROOT) + " "
                 + (change.kind() == StagedChange.Kind.REPLICAS ? change.replicas() : change.node());
     }
@@ -133,7 +133,7 @@ public final class FollowLoop implements AutoCloseable {
                 joining.stream().map(pod -> "withdraw join " + pod).toList();
         administer(
                 new ClusterCommand.Cancel(),
-                outcome -> audit.accept(new FollowedChange(source.toString(), "", changes)));
+                outcome -> audit.accept(new FollowedChange("--follow " + source, "", changes)));
     }
 
     private void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> ifAccepted) {

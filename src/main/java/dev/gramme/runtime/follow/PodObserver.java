@@ -1,5 +1,6 @@
 package dev.gramme.runtime.follow;
 
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.follow.PodObservation;
@@ -50,10 +51,18 @@ public final class PodObserver {
     PodObservation observe(WantedSize size, boolean isTerminating) {
         boolean isComplete =
                 ring.view().takesRequests(self) && antiEntropy.rebuild().isDone();
-        // Nothing is left to hand off: no keys, no hints, and no writes that a change stream still lacks.
-        boolean isEmpty =
-                storage.storedBytes() == 0 && storage.hints().counts().isEmpty() && loops.changesLagMillis() == 0;
-        return new PodObservation(size, isTerminating, isComplete, isEmpty, freeBytes());
+        
+        return new PodObservation(size, isTerminating, isComplete, isEmpty(), freeBytes());
+    }
+
+    /** Returns the facts on which evictions depend, without waiting for the disk. */
+    public ControlEvent.StorageObserved observeStorage(long freeBytes) {
+        return new ControlEvent.StorageObserved(antiEntropy.partitionsIncomplete() == 0, isEmpty(), freeBytes);
+    }
+
+    /** Whether nothing is left to hand off: no keys, no hints, and no writes that a change stream still lacks. */
+    private boolean isEmpty() {
+        return storage.storedBytes() == 0 && storage.hints().counts().isEmpty() && loops.changesLagMillis() == 0;
     }
 
     /** The wanted pods that this node does not see running. */

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.loops;
 
+import java.util.function.Supplier;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
@@ -71,7 +72,9 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     private final LongAdder received = new LongAdder();
     private volatile ClusterSnapshot snapshot;
     private volatile Consumer<FollowDecision> onFollowed = decision -> {};
-    private Set<NodeId> loggedDisputes = Set.of();
+    private Runnable everySecond = () -> {};
+ private Consumer<ClusterCommand> onEviction = command -> {};
+ private Set<NodeId> loggedDisputes = Set.of();
     private long nextRequest = 1;
     private long reportedFsyncs;
     private long snapshotNanos = System.nanoTime();
@@ -215,6 +218,14 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         onFollowed = listener;
     }
 
+    /** Lets the plane decide about evictions from now on. Both functions run on this loop. */
+    public void watchEvictions(Supplier<ControlEvent.StorageObserved> storage, Consumer<ClusterCommand> change) {
+        loop.execute(() -> {
+            everySecond = () -> handle(storage.get());
+            onEviction = change;
+        });
+    }
+
     public void selfChanged(boolean ready, boolean writable) {
         execute(new ControlEvent.SelfChanged(ready, writable));
     }
@@ -269,6 +280,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             if (nowNanos - storedBytesNanos >= STORED_BYTES_INTERVAL_NANOS) {
                 storedBytesNanos = nowNanos;
                 reportStoredBytes();
+ everySecond.run();
             }
             if (nowNanos - snapshotNanos >= snapshotIntervalNanos()) {
                 snapshotNanos = nowNanos;
@@ -350,7 +362,8 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             }
             case ControlEffect.AccessKeysCompared compared -> answer(compared.request(), compared.result());
             case ControlEffect.Followed followed -> onFollowed.accept(followed.decision());
-            case ControlEffect.Stop stop -> environment.stop(stop.reason(), null);
+            case ControlEffect.ChangeRing change -> onEviction.accept(change.command());
+ case ControlEffect.Stop stop -> environment.stop(stop.reason(), null);
             case ControlEffect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
         }
     }

@@ -1,5 +1,7 @@
 package dev.gramme.tools.backup;
 
+import java.util.BitSet;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.cluster.RingOwners;
 import dev.gramme.model.ring.NodeId;
@@ -59,6 +61,7 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
                 Stream.concat(Stream.of(asked), sources.stream()).toList();
         reports.replaceAll(report -> withKnownId(report, all));
         BackupSources choice = BackupSources.ofCluster(withKnownId(named, all), reports);
+        choice.absent().stream().filter(choice.ring()::isEvicted).forEach(evicted -> absences.putIfAbsent(evicted.name(), "it is evicted"));
         sources.removeIf(source -> !choice.members().contains(source.nodeId()));
         if (sources.isEmpty()) {
             throw new RestClient.RequestFailedException(
@@ -107,11 +110,16 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
         SortedMap<NodeId, RingMember> members = new TreeMap<>();
         shown.ring().members().stream()
                 .map(NodeId::new)
-                .forEach(id -> members.put(id, new RingMember(id, "", RingMember.DEFAULT_WEIGHT)));
+                .forEach(id -> members.put(id, member(id)));
         List<List<NodeId>> owners = shown.owners().stream()
                 .map(names -> names.stream().map(NodeId::new).toList())
                 .toList();
-        return new Ring(shown.ring().version(), shown.ring().replicas(), members, owners);
+        Ring ring = new Ring(shown.ring().version(), shown.ring().replicas(), members, owners);
+        return shown.ring().evicted() instanceof String evicted ? ring.withEviction(new Eviction(member(new NodeId(evicted)), new BitSet(), /* isAutomatic= */ false)) : ring;
+    }
+
+    private static RingMember member(NodeId id) {
+        return new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
     }
 
     /** Returns the cluster's name, id and settings. */

@@ -232,7 +232,7 @@ public final class LargeCluster implements AutoCloseable {
                 "0123456789abcdef",
                 REPLICAS,
                 PARTITIONS,
-                names(members).toList());
+                names(members).toList(), null);
     }
 
     /** Distinct nodes, in distinct zones. */
@@ -292,7 +292,7 @@ public final class LargeCluster implements AutoCloseable {
                 0,
                 List.of(),
                 members(),
-                List.of());
+                List.of(), null);
     }
 
     private Plan plan() {

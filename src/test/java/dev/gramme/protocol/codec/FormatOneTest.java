@@ -89,7 +89,7 @@ class FormatOneTest {
     void constants_of_the_ring_keep_their_ordinals() {
         assertEquals(List.of("PREPARED", "RECEIVED", "LOCKED", "READY"), names(Phase.values()));
         assertEquals(
-                List.of("NONE", "JOIN", "LEAVE", "REPLACE", "REMOVE", "WEIGHT", "ZONE", "REPLICAS"),
+                List.of("NONE", "JOIN", "LEAVE", "REPLACE", "REMOVE", "WEIGHT", "ZONE", "REPLICAS", "EVICT"),
                 names(StagedChange.Kind.values()));
     }
 

@@ -335,7 +335,8 @@ public final class ControlCluster {
             }
             case ControlEffect.SettleActor ignored -> {}
             case ControlEffect.Followed followed -> throw new AssertionError("these nodes follow no size");
-            case ControlEffect.Stop stop -> {
+            case ControlEffect.ChangeRing change -> deliver(process, new ControlEvent.Administer(0, change.command()));
+ case ControlEffect.Stop stop -> {
                 process.stops.add(stop.reason());
                 process.dead = true;
             }

@@ -100,7 +100,7 @@ public final class ExaminedCluster {
     }
 
     public ClusterStatus status() {
-        RingHead ring = new RingHead(1, "", replicas, 8, NODES);
+        RingHead ring = new RingHead(1, "", replicas, 8, NODES, null);
         RingChange change =
                 new RingChange(List.of(new RingChange.Progress("n2", "prepared", 4, 1, 0, 0, 0, null)), "2", ring);
         Member second = new Member(
@@ -135,7 +135,7 @@ public final class ExaminedCluster {
                 0,
                 List.of(),
                 List.of(member("n1", "serving"), second, member("n3", standingOfN3)),
-                List.of(new Site("west", 3, 3, 3, 1, 0, 0)));
+                List.of(new Site("west", 3, 3, 3, 1, 0, 0)), null);
     }
 
     private Member member(String node, String standing) {

@@ -58,7 +58,7 @@ public final class WatchedRequest {
         this.beganNanos = cluster.timeline().nowNanos();
         this.beganCalm = recoveries.isCalmFor(asked.node());
         this.hindrances = new Hindrances(cluster, recoveries, request, asked);
-        members.addAll(asked.topology().members());
+        members.addAll(asked.topology().membersAndEvicted());
         members.add(asked.node());
         if (cluster.node(asked.node()).process() != asked) {
             hindrances.add(asked.node(), Excuse.NODE_DOWN);
@@ -78,7 +78,7 @@ public final class WatchedRequest {
                                 name,
                                 BucketProperties.defaults(name, view.ring().replicas()));
                 needs.addAll(request.needs(view, bucket, asked.view().sites()));
-                view.topology().members().stream()
+                view.topology().membersAndEvicted().stream()
                         .filter(members::add)
                         .forEach(added -> hindrances.add(added, Excuse.NOT_IN_RING));
             }

@@ -90,7 +90,10 @@ public final class ClusterConverges {
             remaining.add(cluster.pendingHints() + " hints were still waiting");
         }
         Ring settled = cluster.rings().settled();
-        for (NodeId member : settled.memberIds()) {
+        if (settled.evicted() != null) {
+ remaining.add(settled.evicted() + " was still evicted");
+ }
+ for (NodeId member : settled.memberIds()) {
             if (cluster.pool().isDestroyed(member)) {
                 remaining.add(member + ", which is destroyed, was still in ring " + settled.version());
             }

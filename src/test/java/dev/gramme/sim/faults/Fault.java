@@ -138,6 +138,13 @@ public enum Fault {
      * other before they reach the rest.
      */
     RETURN_AFTER_REMOVAL,
+    /**
+     * A member is cut off or stopped, and an operator evicts it, at times in one plan with a new weight. It may take
+     * writes and restart meanwhile, returns in any phase, and may go away again.
+     */
+    EVICT,
+    /** The same without an operator: the members evict whichever of them any fault keeps away for two seconds. */
+    EVICT_AUTOMATICALLY,
     /** Some nodes begin with a released version and are upgraded one after another. */
     ROLLING_UPGRADE,
     /** A proposer pauses for nearly the whole run, while a forwarded write waits there. */

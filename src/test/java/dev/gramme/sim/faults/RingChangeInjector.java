@@ -262,7 +262,7 @@ public final class RingChangeInjector {
     private boolean isStillNeeded(NodeId id) {
         return isMember(id)
                 || cluster.serving().stream()
-                        .anyMatch(p -> p.topology().requiredMembers().contains(id));
+                        .anyMatch(p -> p.topology().requiredMembers().contains(id) || p.topology().latest().isEvicted(id));
     }
 
     /** Returns whether any member has this node in its newest ring. */

@@ -32,13 +32,13 @@ final class FakeRings {
 
     /** Returns a ring of one partition, which only some of the members own. */
     static Reply ownedBy(List<String> owners, List<String> members) {
-        RingHead head = new RingHead(1, "0", owners.size(), 1, members);
+        RingHead head = new RingHead(1, "0", owners.size(), 1, members, null);
         return Reply.json(Json.tree(new RingOwners(head, List.of(owners), null)).toString());
     }
 
     private static RingOwners ring(long version, int partitions, List<String> members, @Nullable RingOwners next) {
         return new RingOwners(
-                new RingHead(version, "0", members.size(), partitions, members),
+                new RingHead(version, "0", members.size(), partitions, members, null),
                 Collections.nCopies(partitions, members),
                 next);
     }

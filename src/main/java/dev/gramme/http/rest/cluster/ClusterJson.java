@@ -1,5 +1,7 @@
 package dev.gramme.http.rest.cluster;
 
+import dev.gramme.api.cluster.EvictedMember;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.Members;
@@ -66,7 +68,19 @@ final class ClusterJson {
                 node.changesLagMillis(),
                 node.problems(),
                 list(),
-                sites.stream().map(ClusterJson::site).toList());
+                sites.stream().map(ClusterJson::site).toList(), ring.eviction() instanceof EvictionStatus eviction ? evicted(eviction) : null);
+    }
+
+    private static EvictedMember evicted(EvictionStatus eviction) {
+        String summary = switch (eviction.stage()) {
+            case DUE -> " is due for eviction";
+            case COPYING -> " is being evicted";
+            case AWAY -> " is evicted";
+            case RETURNED -> " has returned after its eviction";
+            case REJOINING -> " is rejoining after its eviction";
+        };
+        String node = eviction.member().name();
+        return new EvictedMember(node, eviction.stage().name().toLowerCase(Locale.ROOT), node + summary, eviction.waitingFor());
     }
 
     private static Site site(SiteStatus site) {

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.backup.sources;
 
+import java.util.Optional;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.backup.CopyState;
@@ -52,6 +53,7 @@ public final class BackupSources {
         answering.forEach(node -> admit(node, named));
         if (!isOfOneNode) {
             absent.addAll(settled.memberIds());
+ Optional.ofNullable(settled.evicted()).ifPresent(absent::add);
             proposed.forEach(ring -> absent.addAll(ring.memberIds()));
             absent.removeAll(accepted.keySet());
         }
@@ -88,7 +90,7 @@ public final class BackupSources {
         return Collections.unmodifiableSortedMap(refused);
     }
 
-    /** Returns the members of the rings that have not answered, or were refused. */
+    /** Returns the members of the rings, also an evicted one, that have not answered, or were refused. */
     public SortedSet<NodeId> absent() {
         return Collections.unmodifiableSortedSet(absent);
     }

@@ -33,7 +33,7 @@ public record MemberReport(
     }
 
     public boolean hasMember(NodeId node) {
-        return settled.members().containsKey(node)
+        return settled.lists(node)
                 || (target != null && target.members().containsKey(node));
     }
 

@@ -1,5 +1,8 @@
 package dev.gramme.protocol.controlplane.admin;
 
+import dev.gramme.model.ring.Eviction;
+import java.util.Objects;
+import java.util.stream.Stream;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
@@ -29,12 +32,14 @@ final class ChangeValidator {
     private final SortedMap<NodeId, MemberDescriptor> records;
     private final SortedMap<NodeId, Liveness> liveness;
     private final Catalogue buckets;
+ private final boolean hasSites;
 
     ChangeValidator(
             Topology topology,
             SortedMap<NodeId, MemberDescriptor> records,
             SortedMap<NodeId, Liveness> liveness,
-            Catalogue buckets) {
+            Catalogue buckets, boolean hasSites) {
+ this.hasSites = hasSites;
         this.topology = topology;
         this.records = records;
         this.liveness = liveness;
@@ -54,10 +59,11 @@ final class ChangeValidator {
             case JOIN -> isMember ? Objection.of(node + " is in the ring already") : objectionToJoin(node);
             case LEAVE -> !isMember ? Objection.of(notInRing(node)) : objectionToLeave(change, others);
             case REMOVE ->
-                !isMember && !topology.members().contains(node)
+                !topology.membersAndEvicted().contains(node)
                         ? Objection.of(notInRing(node))
-                        : objectionToRemove(node, "let it leave with `gramme cluster leave " + node + "`");
-            case REPLACE -> !isMember ? Objection.of(notInRing(node)) : objectionToReplace(change, others);
+                        : objectionToRemove(node, topology.settled().isEvicted(node) ? "let it rejoin" : "let it leave with `gramme cluster leave " + node + "`");
+ case EVICT -> objectionToEvict(change, others);
+            case REPLACE -> !topology.settled().lists(node) ? Objection.of(notInRing(node)) : objectionToReplace(change, others);
             case WEIGHT -> !isMember ? Objection.of(notInRing(node)) : objectionToWeight(node, change.weight());
             case ZONE -> !isMember ? Objection.of(notInRing(node)) : objectionToZone(change.zone(), others);
             case REPLICAS -> objectionToReplicas(change.replicas(), others);
@@ -100,21 +106,24 @@ final class ChangeValidator {
                 || !ZONE.matcher(zone).matches()) {
             return Objection.of("'" + zone + "' is not a zone: use a name of 1 to 64 characters without spaces");
         }
-        return objectionToOlderNodes("changing a zone", others);
+        return objectionToOlderNodes("changing a zone", Formats.PLACEMENT, others);
     }
 
     private Optional<Objection> objectionToReplicas(int replicas, Collection<StagedChange> others) {
         if (replicas < 1 || replicas > Ring.MAX_REPLICAS) {
             return Objection.of("N must be 1 to " + Ring.MAX_REPLICAS + ", not " + replicas);
         }
-        return objectionToOlderNodes("changing N", others).or(() -> ChosenQuorums.objection(buckets, replicas));
+        if (replicas < Eviction.MIN_REPLICAS && topology.settled().evicted() instanceof NodeId evicted) {
+ return Objection.of("N must stay at least " + Eviction.MIN_REPLICAS + " until the evicted " + evicted + " has rejoined or is removed");
+ }
+ return objectionToOlderNodes("changing N", Formats.PLACEMENT, others).or(() -> ChosenQuorums.objection(buckets, replicas));
     }
 
     /** All members that are not being removed must understand the change, and so must the other running nodes. */
-    private Optional<Objection> objectionToOlderNodes(String feature, Collection<StagedChange> others) {
+    private Optional<Objection> objectionToOlderNodes(String feature, int format, Collection<StagedChange> others) {
         SortedSet<NodeId> nodes = new TreeSet<>(topology.settled().memberIds());
         others.stream()
-                .filter(other -> other.kind() == StagedChange.Kind.REMOVE || other.kind() == StagedChange.Kind.REPLACE)
+                .filter(other -> other.isForced() || other.kind() == StagedChange.Kind.EVICT)
                 .forEach(gone -> nodes.remove(gone.node()));
         records.keySet().stream().filter(this::isUp).forEach(nodes::add);
         for (NodeId node : nodes) {
@@ -124,7 +133,7 @@ final class ChangeValidator {
                         node + " has been down since this node started, and may run a version that does not support "
                                 + feature + ": start it with the new version first, or remove it");
             }
-            Optional<Objection> objection = MemberDescriptor.objectionTo(feature, Formats.PLACEMENT, List.of(record));
+            Optional<Objection> objection = MemberDescriptor.objectionTo(feature, format, List.of(record));
             if (objection.isPresent()) {
                 return objection;
             }
@@ -150,10 +159,8 @@ final class ChangeValidator {
     }
 
     private Optional<Objection> objectionToRemove(NodeId node, String instead) {
-        Liveness status = liveness.get(node);
-        return status == null || status.state() == Liveness.State.DOWN
-                ? Optional.empty()
-                : Objection.of(node + " is alive (" + status.state()
+        return isDown(node) ? Optional.empty()
+                : Objection.of(node + " is alive (" + stateOf(node)
                         + "), and only members that are down can be removed by force: " + instead
                         + ", or stop it first");
     }
@@ -175,20 +182,45 @@ final class ChangeValidator {
                     }
                 }
                 case REPLICAS -> replicas = other.replicas();
-                case NONE, WEIGHT, REPLACE, ZONE -> {}
+                case REPLACE -> {
+ left.remove(other.node());
+ left.add(Objects.requireNonNull(other.successor()));
+ }
+ case NONE, WEIGHT, ZONE, EVICT -> {}
             }
         }
         return left.size() >= replicas
                 ? Optional.empty()
                 : Objection.of(
-                        change.node() + " can't leave: " + left.size() + " members would be left, fewer than N = "
+                        change.node() + (change.kind() == StagedChange.Kind.EVICT ? " can't be evicted: " : " can't leave: ") + left.size() + " members would be left, fewer than N = "
                                 + replicas
                                 + "; let another node join first, or in the same plan, or lower N with `gramme cluster replicas`");
     }
 
+    private Optional<Objection> objectionToEvict(StagedChange change, Collection<StagedChange> others) {
+        NodeId node = change.node();
+        if (!topology.settled().lists(node)) {
+            return Objection.of(notInRing(node));
+        }
+        if (!isDown(node)) {
+            return Objection.of(node + " is alive (" + stateOf(node) + "), and only a member that is down can be evicted");
+        }
+        List<StagedChange> inEffect = others.stream().filter(other -> other.kind() != StagedChange.Kind.EVICT || isDown(other.node())).toList();
+        return EvictionLimits.objection(topology.settled(), node, inEffect, hasSites)
+                .or(() -> objectionToLeave(change, others))
+                .or(() -> objectionToOlderNodes("evictions", Formats.EVICTIONS, Stream.concat(Stream.of(change), others.stream()).toList()));
+    }
+
     boolean isUp(NodeId node) {
-        Liveness status = liveness.get(node);
-        return status != null && status.state() == Liveness.State.UP;
+        return stateOf(node) == Liveness.State.UP;
+    }
+
+    private boolean isDown(NodeId node) {
+        return stateOf(node) == Liveness.State.DOWN;
+    }
+
+    private Liveness.State stateOf(NodeId node) {
+        return liveness.getOrDefault(node, Liveness.DOWN).state();
     }
 
     private String notInRing(NodeId node) {

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane.admin;
 
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
@@ -208,7 +209,7 @@ public final class ClusterAdmin {
         return answer;
     }
 
-    /** Plans and commits in one step, without an operator, the changes that follow the size of a StatefulSet. */
+    /** Plans and commits in one step, without an operator, the changes that this node has decided on. */
     private ClusterCommandOutcome follow(ClusterCommand.Follow follow, Consumer<Proposal> propose) {
         if (transition.settled().version() != follow.base()
                 || transition.topology().target() != null) {
@@ -216,8 +217,7 @@ public final class ClusterAdmin {
         }
         for (StagedChange change : follow.changes()) {
             // The planner would leave such a node out, and data would move twice.
-            Optional<Objection> objection = change.kind() == StagedChange.Kind.JOIN
-                    ? validator().objectionToJoin(change.node())
+            Optional<Objection> objection = change.kind() == StagedChange.Kind.JOIN || change.kind() == StagedChange.Kind.EVICT ? validator().objection(change, List.of())
                     : Optional.empty();
             if (objection.isPresent()) {
                 return ClusterCommandOutcome.refused(objection.get().reason());
@@ -234,7 +234,15 @@ public final class ClusterAdmin {
             return ClusterCommandOutcome.refused(
                     shortages.getFirst() + ". Enlarge its disk, or go back to the previous size");
         }
-        propose.accept(new Proposal(nextNumber(), self, follow.base(), plan.after(), plan.excluded()));
+        Ring after = plan.after();
+        if (plan.before().eviction() == null && after.eviction() instanceof Eviction eviction) {
+            Optional<Objection> objection = EvictionLimits.objectionToSpread(plan.before(), after);
+            if (objection.isPresent()) {
+                return ClusterCommandOutcome.refused(objection.get().reason());
+            }
+            after = after.withEviction(eviction.automatic());
+        }
+        propose.accept(new Proposal(nextNumber(), self, follow.base(), after, plan.excluded()));
         return answer;
     }
 
@@ -266,7 +274,7 @@ public final class ClusterAdmin {
     }
 
     private ChangeValidator validator() {
-        return new ChangeValidator(transition.topology(), records, liveness, buckets);
+        return new ChangeValidator(transition.topology(), records, liveness, buckets, hasSites);
     }
 
     private RingPlanner planner() {

@@ -75,7 +75,7 @@ public sealed interface ClusterCommand {
 
     /**
      * Start exactly these changes, whatever is staged. A node sends this to itself when its Kubernetes StatefulSet was
-     * scaled, or its pods have moved to other zones.
+     * scaled, its pods have moved to other zones, or a member is due to be evicted or to rejoin.
      *
      * @param base the version of the ring for which they were decided
      * @param changes in order of node

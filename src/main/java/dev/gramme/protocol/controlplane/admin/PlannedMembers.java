@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane.admin;
 
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
@@ -24,11 +25,13 @@ final class PlannedMembers {
     private final TreeMap<NodeId, RingMember> byId;
     private final TreeSet<NodeId> excluded = new TreeSet<>();
     private final TreeMap<NodeId, RingMember> successors = new TreeMap<>();
-    private int replicas;
+    private @Nullable Eviction eviction;
+ private int replicas;
     private boolean needsClaim;
 
     PlannedMembers(Ring settled) {
         this.settled = settled;
+ this.eviction = settled.eviction();
         this.replicas = settled.replicas();
         this.byId = new TreeMap<>(settled.members());
     }
@@ -37,7 +40,7 @@ final class PlannedMembers {
         return byId;
     }
 
-    /** The dead members that are removed by force or replaced. The ring change does not wait for them. */
+    /** The dead members that are removed by force, replaced or evicted. The ring change does not wait for them. */
     SortedSet<NodeId> excluded() {
         return excluded;
     }
@@ -47,12 +50,16 @@ final class PlannedMembers {
         NodeId node = change.node();
         NodeId successor = change.successor();
         RingMember member = byId.get(node);
+        if (settled.isEvicted(node) && eviction != null) {
+            endEviction(eviction.member(), change, records);
+            return;
+        }
         switch (change.kind()) {
             case NONE -> {}
             case JOIN -> join(node, records);
             case LEAVE -> needsClaim |= byId.remove(node) != null;
-            case REMOVE -> {
-                if (byId.remove(node) != null) {
+            case REMOVE, EVICT -> { if (byId.remove(node) != null) {
+ eviction = change.kind() == StagedChange.Kind.EVICT ? Eviction.of(node, settled) : eviction;
                     needsClaim = true;
                     excluded.add(node);
                 }
@@ -82,6 +89,18 @@ final class PlannedMembers {
         }
     }
 
+    /** The evicted member gets its zone and weight back, leaves its weight to a successor, or is forgotten. */
+    private void endEviction(RingMember evicted, StagedChange change, SortedMap<NodeId, MemberDescriptor> records) {
+        eviction = null;
+        if (change.kind() == StagedChange.Kind.JOIN) {
+            byId.put(evicted.id(), evicted);
+            needsClaim = true;
+        } else if (change.successor() instanceof NodeId id && records.get(id) instanceof MemberDescriptor successor) {
+            byId.put(id, new RingMember(id, successor.zone(), evicted.weight()));
+            needsClaim = true;
+        }
+    }
+
     private void join(NodeId node, SortedMap<NodeId, MemberDescriptor> records) {
         MemberDescriptor record = records.get(node);
         if (record != null) {
@@ -100,6 +119,7 @@ final class PlannedMembers {
         byId.put(successor.id(), successor);
         successors.put(old.id(), successor);
         excluded.add(old.id());
+ eviction = settled.isEvicted(successor.id()) ? null : eviction;
     }
 
     /**
@@ -108,7 +128,8 @@ final class PlannedMembers {
      */
     Ring ring(ClaimCache claimCache) {
         ClaimRequest claimRequest = claimRequest();
-        return claimRequest == null ? withSuccessors(settled.version() + 1) : claimCache.claim(claimRequest);
+        Ring next = claimRequest == null ? withSuccessors(settled.version() + 1) : claimCache.claim(claimRequest);
+ return next.withEviction(eviction);
     }
 
     /** The claim that these changes need; null if none. */

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane.admin;
 
+import java.util.Objects;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
@@ -72,7 +73,7 @@ final class RingPlanner {
         }
         Ring after = draft.members().ring(claimCache);
         if (after.replicas() == settled.replicas()
-                && after.members().equals(settled.members())
+                && after.members().equals(settled.members()) && Objects.equals(after.eviction(), settled.eviction())
                 && after.owners().equals(settled.owners())) {
             return ClusterCommandOutcome.refused(
                     "nothing would change: the ring is already what the changes ask for. To withdraw a change in progress: `gramme cluster cancel`");
@@ -100,15 +101,15 @@ final class RingPlanner {
     }
 
     /**
-     * Validates the changes and applies them to the members. An impossible join, or an impossible change of a node
-     * outside the ring, is left out with a warning. Any other objection refuses the whole plan.
+     * Validates the changes and applies them to the members. An impossible join or eviction, or an impossible change of
+     * a node outside the ring, is left out with a warning. Any other objection refuses the whole plan.
      */
     private Draft draft(List<StagedChange> staged) {
         List<String> warnings = new ArrayList<>();
         List<StagedChange> changes = new ArrayList<>();
 
         for (StagedChange change : staged) {
-            // A node that replaces a member enters the ring by that change, so its own join is skipped.
+ // A node that replaces a member enters the ring by that change, so its own join is skipped.
             if (change.kind() == StagedChange.Kind.JOIN
                     && staged.stream().anyMatch(other -> change.node().equals(other.successor()))) {
                 continue;
@@ -118,7 +119,7 @@ final class RingPlanner {
             Optional<Objection> objection = changeValidator.objection(change, others);
             if (objection.isEmpty()) {
                 changes.add(change);
-            } else if (change.kind() == StagedChange.Kind.JOIN
+            } else if (change.kind() == StagedChange.Kind.JOIN || change.kind() == StagedChange.Kind.EVICT
                     || (change.kind() != StagedChange.Kind.REPLICAS
                             && !settled.members().containsKey(change.node()))) {
                 warnings.add("left out: " + objection.get().reason());

@@ -29,11 +29,11 @@ public record KnownCluster(
         return topology.settled().version() > 0;
     }
 
-    boolean isUp(NodeId id) {
+    public boolean isUp(NodeId id) {
         return liveness.getOrDefault(id, Liveness.DOWN).state() == Liveness.State.UP;
     }
 
-    boolean isDown(NodeId id) {
+    public boolean isDown(NodeId id) {
         return liveness.getOrDefault(id, Liveness.DOWN).state() == Liveness.State.DOWN;
     }
 

@@ -125,6 +125,7 @@ final class ResizeRules {
         Ring ring = situation.topology().settled();
         SortedSet<NodeId> needed = new TreeSet<>(ring.memberIds());
         needed.addAll(situation.pods().wanted(situation.size()));
+ needed.removeIf(ring::isEvicted);
         SortedMap<NodeId, Long> freeBytes = new TreeMap<>();
         for (NodeId node : needed) {
             Optional<Objection> obstacle = obstacle(node, situation);
@@ -185,7 +186,8 @@ final class ResizeRules {
                             pod, new StagedChange(pod, 0, ring.version(), StagedChange.Kind.ZONE, 0, null, zone, 0)));
         }
         for (NodeId pod : situation.pods().wanted(situation.size())) {
-            if (!ring.members().containsKey(pod)) {
+            // An evicted pod rejoins by the rules of evictions.
+ if (!ring.lists(pod)) {
                 changes.put(pod, new StagedChange(pod, 0, ring.version(), StagedChange.Kind.JOIN, 0, null));
             }
         }

@@ -45,7 +45,7 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     /** Returns what shows, without any witness, that the directory is not of this cluster; empty if nothing does. */
     Optional<Objection> objectionToIdentity(MemberDescriptor sender, Provenance theirs) {
         NodeId node = sender.id();
-        boolean isListed = topology.members().contains(node);
+        boolean isListed = topology.membersAndEvicted().contains(node);
         // Such a founder may be a member that has lost its disk. It refuses this node unless it gives up its cluster.
         boolean mayYield =
                 theirs.has(Fact.LONE_FOUNDER) && isListed && topology.settled().version() > 1;

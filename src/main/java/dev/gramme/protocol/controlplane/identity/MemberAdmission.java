@@ -175,7 +175,7 @@ public final class MemberAdmission {
             case LONE_FOUNDER ->
                 settled.isOfLoneFounder() && settled.memberIds().contains(self);
             case BACKED -> hasMajority(settled) || hasHeardFromAll(settled);
-            case LISTS_RECEIVER -> settled.memberIds().contains(to);
+            case LISTS_RECEIVER -> settled.lists(to);
             case KNEW_RECEIVER -> swim.records().containsKey(to);
         };
     }

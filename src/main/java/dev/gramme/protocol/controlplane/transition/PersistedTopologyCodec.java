@@ -23,7 +23,8 @@ import java.util.TreeMap;
  *   <li>this node's phase in the change, and a bit set of the partitions that it has received;
  *   <li>the other members' ids and bridges, in order of id;
  *   <li>from format 2 on, the lineage;
- *   <li>in format 4, whether a lock is assumed, and the {@link ClusterIdentity}.
+ *   <li>from format 4 on, whether a lock is assumed, and the {@link ClusterIdentity};
+ *   <li>in format 5, the evictions of both rings.
  * </ol>
  *
  * <p>Format 3 has the same fields as 2. It stands for the flag {@link PersistedTopology#isLockAssumed}: the node
@@ -31,7 +32,8 @@ import java.util.TreeMap;
  * can read it where possible.
  */
 public final class PersistedTopologyCodec {
-    static final int FORMAT = 4;
+    static final int FORMAT = 5;
+ static final int WITH_IDENTITY = 4;
     static final int WITH_ASSUMED_LOCK = 3;
     static final int WITHOUT_ASSUMED_LOCK = 2;
     static final int WITHOUT_LINEAGE = 1;
@@ -46,7 +48,8 @@ public final class PersistedTopologyCodec {
     public static byte[] encode(PersistedTopology topology) {
         int withoutLock = topology.lineage() == 0 ? WITHOUT_LINEAGE : WITHOUT_ASSUMED_LOCK;
         int withoutIdentity = topology.isLockAssumed() ? WITH_ASSUMED_LOCK : withoutLock;
-        int format = topology.identity().equals(ClusterIdentity.BEFORE_IDS) ? withoutIdentity : FORMAT;
+        int withoutEviction = topology.identity().equals(ClusterIdentity.BEFORE_IDS) ? withoutIdentity : WITH_IDENTITY;
+ int format = RingSnapshotCodec.hasEviction(topology.table()) ? FORMAT : withoutEviction;
         ByteWriter out = new ByteWriter(TYPICAL_BYTES).u8(format);
         RingSnapshotCodec.write(out, topology.table());
         RingSnapshotCodec.writePhase(out, topology.phase());
@@ -56,10 +59,13 @@ public final class PersistedTopologyCodec {
         if (format != WITHOUT_LINEAGE) {
             out.int64(topology.lineage());
         }
-        if (format == FORMAT) {
+        if (format >= WITH_IDENTITY) {
             writeIdentity(out.flag(topology.isLockAssumed()), topology.identity());
         }
-        return out.toBytes().array();
+        if (format == FORMAT) {
+ RingSnapshotCodec.writeEvictions(out, topology.table());
+ }
+ return out.toBytes().array();
     }
 
     /**
@@ -84,9 +90,12 @@ public final class PersistedTopologyCodec {
         if (lineage == 0 && format == WITHOUT_ASSUMED_LOCK) {
             throw in.malformed("a topology of format " + format + " without a lineage");
         }
-        boolean isLockAssumed = format == FORMAT ? in.flag("an assumed lock") : format == WITH_ASSUMED_LOCK;
-        ClusterIdentity identity = format == FORMAT ? readIdentity(in) : ClusterIdentity.BEFORE_IDS;
-        in.end("a topology");
+        boolean isLockAssumed = format >= WITH_IDENTITY ? in.flag("an assumed lock") : format == WITH_ASSUMED_LOCK;
+        ClusterIdentity identity = format >= WITH_IDENTITY ? readIdentity(in) : ClusterIdentity.BEFORE_IDS;
+        if (format == FORMAT) {
+ table = RingSnapshotCodec.readEvictions(in, table);
+ }
+ in.end("a topology");
         return new PersistedTopology(table, phase, received, bridges, lineage, isLockAssumed, identity);
     }
 

@@ -159,8 +159,7 @@ public final class RingAdoption {
                 Objects.equals(theirs, transition.topology().target())
                         && (transition.phase() == Phase.READY || transition.isLockAssumed());
         return theirs.version() > transition.settled().version()
-                && theirs.members().containsKey(self)
-                && !hasFinishedItsPart;
+                && (transition.settled().isOfLoneFounder() ? theirs.lists(self) : theirs.members().containsKey(self)) && !hasFinishedItsPart;
     }
 
     /**
@@ -172,7 +171,9 @@ public final class RingAdoption {
         boolean hasLeft = transition.phase() == Phase.READY
                 && target != null
                 && !target.members().containsKey(self);
-        return mine.members().containsKey(self) && !theirs.members().containsKey(self) && !hasLeft;
+        // An evicted member may have missed even the end of its own join.
+        boolean wasMember = mine.members().containsKey(self) || (theirs.isEvicted(self) && transition.topology().members().contains(self));
+        return wasMember && !theirs.members().containsKey(self) && !hasLeft;
     }
 
     /** Whether this node took part in this transition before it lost its disk. */

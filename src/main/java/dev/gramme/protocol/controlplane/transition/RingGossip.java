@@ -111,7 +111,7 @@ public final class RingGossip {
         // differ, which RingAdoption reports with a more helpful text.
         boolean first = other.version() == 1 && mine.version() == 1;
         boolean isOtherLineage = !first && lineage != 0 && theirLineage != 0 && lineage != theirLineage;
-        if (!isOtherLineage && !Collections.disjoint(theirs, ours)) {
+        if (!isOtherLineage && (ours.stream().anyMatch(other::lists) || theirs.stream().anyMatch(mine::lists))) {
             return Optional.empty();
         }
         return Objection.of("its ring " + other.version() + " of " + theirs

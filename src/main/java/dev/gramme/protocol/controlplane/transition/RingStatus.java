@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane.transition;
 
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
@@ -17,15 +18,24 @@ import org.jspecify.annotations.Nullable;
  * @param progress how far each member says that it is in the transition, in order of id
  * @param waitingFor what the transition waits for and what can be done, one line each; empty if it needs no help
  * @param staged changes that are not committed, in order of node
+ * @param eviction null if no member is evicted or due
  */
 public record RingStatus(
         Topology topology,
         SortedMap<NodeId, TransitionProgress> progress,
         List<String> waitingFor,
-        List<StagedChange> staged) {
+        List<StagedChange> staged, @Nullable EvictionStatus eviction) {
+    public RingStatus(Topology topology, SortedMap<NodeId, TransitionProgress> progress, List<String> waitingFor, List<StagedChange> staged) {
+        this(topology, progress, waitingFor, staged, null);
+    }
+
     public RingStatus {
         waitingFor = List.copyOf(waitingFor);
         staged = List.copyOf(staged);
+    }
+
+    public RingStatus withEviction(@Nullable EvictionStatus other) {
+        return new RingStatus(topology, progress, waitingFor, staged, other);
     }
 
     /** Returns the transition in progress; null if there is none. */

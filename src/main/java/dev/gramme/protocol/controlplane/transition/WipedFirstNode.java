@@ -76,7 +76,7 @@ public final class WipedFirstNode {
         if (mine.version() != 1
                 || theirs.version() == 1
                 || theirLineage == 0
-                || !theirs.members().containsKey(self)) {
+                || !theirs.lists(self)) {
             return false;
         }
         if (possibleLineages.isEmpty()) {

@@ -51,7 +51,7 @@ sealed interface ListPlan {
         int format = page instanceof ListCommand.Sorted ? Formats.SORTED_LISTINGS : Formats.LISTINGS;
         Quorum quorum = command.options().quorum();
         int r = quorumOf(command, cluster);
-        GetOutcome.Failed refusal = Admission.refusal(r, quorum, event, context);
+        GetOutcome.Failed refusal = Admission.refusal(r, quorum, command.partition(), event, context);
         if (refusal != null) {
             return new Refused(refusal);
         }

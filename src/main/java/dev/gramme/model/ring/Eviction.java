@@ -1,0 +1,27 @@
+package dev.gramme.model.ring;
+
+import java.util.BitSet;
+import java.util.stream.IntStream;
+import java.util.Objects;
+/**
+ * A member that was taken out of the ring while it was absent, and may still hold the only copy of a write. Every later
+ * ring carries this record, until the member has rejoined or an operator has removed it by force.
+ *
+ * @param member with the zone and weight that it gets back
+ * @param partitions those that it owned; must not be modified
+ * @param isAutomatic whether the members decided it without an operator
+ */
+public record Eviction(RingMember member, BitSet partitions, boolean isAutomatic) {
+    /** With fewer owners, the others are no majority without the evicted member. */
+    public static final int MIN_REPLICAS = 3;
+
+    public static Eviction of(NodeId member, Ring ring) {
+        BitSet partitions = new BitSet();
+        IntStream.range(0, ring.partitions()).filter(p -> ring.owns(member, p)).forEach(partitions::set);
+        return new Eviction(Objects.requireNonNull(ring.members().get(member)), partitions, /* isAutomatic= */ false);
+    }
+
+    public Eviction automatic() {
+        return new Eviction(member, partitions, /* isAutomatic= */ true);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.gramme.protocol.controlplane.admin;
+
+import java.util.Collection;
+import java.util.Collections;
+import dev.gramme.model.ring.Eviction;
+import java.util.stream.IntStream;
+import java.util.List;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
+import java.util.Optional;
+import dev.gramme.model.ring.Ring;
+import java.util.SortedMap;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.TreeMap;
+import dev.gramme.model.text.Units;
+/** Checks that a ring can do without a member for a while, and still keep every promise to clients. */
+final class EvictionLimits {
+    private EvictionLimits() {}
+
+    /** @param others the other changes of the same plan */
+    static Optional<Objection> objection(Ring ring, NodeId node, List<StagedChange> others, boolean hasSites) {
+        if (ring.evicted() instanceof NodeId evicted) {
+            return Objection.of(evicted + " is evicted already, and only one member can be: bring it back, or if it is"
+                    + " permanently gone, run `gramme cluster remove --force " + evicted + "`");
+        }
+        int replicas = ring.ownersPerPartition();
+        for (StagedChange other : others) {
+            if (other.kind() == StagedChange.Kind.EVICT) {
+                return Objection.of("only one member can be evicted at a time: bring " + node + " or " + other.node() + " back");
+            }
+            if (other.isForced() && partitionsOf(node, ring).anyMatch(p -> ring.owns(other.node(), p))) {
+                return Objection.of(node + " can't be evicted while " + other.node() + " is removed, because it may hold"
+                        + " the last copy of their writes: bring one of them back, or remove both by force");
+            }
+            replicas = other.kind() == StagedChange.Kind.REPLICAS ? Math.min(replicas, other.replicas()) : replicas;
+        }
+        if (replicas < Eviction.MIN_REPLICAS) {
+            return Objection.of("an eviction needs at least " + Eviction.MIN_REPLICAS + " copies of each key, not " + replicas + ": bring " + node + " back, or replace it");
+        }
+        if (hasSites && partitionsOf(node, ring).anyMatch(p -> ring.ownersIn(ring.zoneOf(node), p).size() == 1)) {
+            return Objection.of(node + " holds the only copy of some keys in site " + ring.zoneOf(node) + ", so reads with"
+                    + " quorum=local would miss their latest writes: bring it back, or replace it");
+        }
+        return Optional.empty();
+    }
+
+    private static IntStream partitionsOf(NodeId node, Ring ring) {
+        return IntStream.range(0, ring.partitions()).filter(partition -> ring.owns(node, partition));
+    }
+
+    /** Objects if any partition would be in fewer zones, or depend more on one. Only an operator may accept that. */
+    static Optional<Objection> objectionToSpread(Ring before, Ring after) {
+        long worse = IntStream.range(0, before.partitions())
+                .filter(p -> isWorse(ownersByZone(before, p), ownersByZone(after, p)))
+                .count();
+        return worse == 0 ? Optional.empty()
+                : Objection.of(Units.count(worse, "partition") + " would have more copies in one zone without " + after.evicted()
+                        + ": replace it, or accept that with `gramme cluster evict " + after.evicted() + "`");
+    }
+
+    private static boolean isWorse(Collection<Integer> before, Collection<Integer> after) {
+        return after.size() < before.size() || Collections.max(after) > Collections.max(before);
+    }
+
+    private static Collection<Integer> ownersByZone(Ring ring, int partition) {
+        SortedMap<String, Integer> counts = new TreeMap<>();
+        ring.owners(partition).forEach(owner -> counts.merge(ring.zoneOf(owner), 1, Integer::sum));
+        return counts.values();
+    }
+}

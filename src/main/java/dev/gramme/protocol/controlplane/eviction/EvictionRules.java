@@ -1,0 +1,134 @@
+package dev.gramme.protocol.controlplane.eviction;
+
+import dev.gramme.protocol.controlplane.ControlEvent;
+import java.time.Duration;
+import dev.gramme.model.ring.Eviction;
+import dev.gramme.protocol.controlplane.follow.KnownCluster;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.model.ring.NodeId;
+import org.jspecify.annotations.Nullable;
+import dev.gramme.model.text.Objection;
+import java.util.Optional;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import java.util.SortedSet;
+import dev.gramme.model.ring.Topology;
+import java.util.TreeSet;
+import dev.gramme.model.text.Units;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+import dev.gramme.protocol.message.Message.EvictionAnswer.Consent;
+
+/** Decides what one node may do about an eviction, judging by its own view of the cluster. It changes nothing. */
+record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, EvictionTimings timings) {
+
+    /** Returns null if no member is evicted or due. If nothing is in the way, the proposer polls the others. */
+    @Nullable
+    EvictionStatus status() {
+        Topology topology = cluster.topology();
+        if (topology.settled().eviction() instanceof Eviction eviction) {
+            return statusOf(eviction);
+        }
+        if (topology.evicted() instanceof NodeId member) {
+            return new EvictionStatus(member, Stage.COPYING, waitForOthers(member).orElse("the other members are copying its partitions"));
+        }
+        return topology.settled().memberIds().stream()
+                .filter(member -> topology.serves(member) && isOverdue(member))
+                .findFirst()
+                .map(member -> new EvictionStatus(member, Stage.DUE, waitForOthers(member).orElse(
+                        topology.target() == null ? "" : "a ring change is in progress: cancel it, or add `gramme cluster evict " + member + "` and commit")))
+                .orElse(null);
+    }
+
+    private boolean isOverdue(NodeId member) {
+        return timings.evicts() && cluster.isDown(member) && timers.hasBeenDown(member, timings.evictAfter());
+    }
+
+    private EvictionStatus statusOf(Eviction eviction) {
+        NodeId member = eviction.member().id();
+        boolean isRejoining = cluster.topology().members().contains(member);
+        if (cluster.isDown(member)) {
+            return new EvictionStatus(member, Stage.AWAY, member + " is down: start it, or if it is permanently gone, run `gramme cluster remove --force " + member + "` and commit");
+        }
+        if (isRejoining) {
+            return new EvictionStatus(member, Stage.REJOINING, waitForOthers(member).orElse(member + " is receiving its partitions"));
+        }
+        return new EvictionStatus(member, Stage.RETURNED, waitForOthers(member).orElse(waitToRejoin(eviction)));
+    }
+
+    private String waitToRejoin(Eviction eviction) {
+        if (cluster.topology().target() != null) {
+            return "another ring change is in progress";
+        }
+        NodeId member = eviction.member().id();
+        Duration probation = timings.probation(eviction);
+        return timers.hasBeenUp(member, probation) ? "" : member + " must hand off its data, and stay up for " + Units.seconds(probation.toSeconds());
+    }
+
+    private Optional<String> waitForOthers(NodeId member) {
+        return cluster.topology().requiredMembers().stream()
+                .filter(other -> !other.equals(member) && cluster.isDown(other))
+                .findFirst()
+                .map(other -> other + " is down, and all other members are needed: start it, or remove it by force");
+    }
+
+    /** Whether the change in progress evicts a member that is back, or readmits one that has gone again. */
+    boolean shouldWithdraw() {
+        Topology topology = cluster.topology();
+        if (!(topology.proposal() instanceof Proposal proposal) || !(topology.evicted() instanceof NodeId member) || !topology.serves(self)) {
+            return false;
+        }
+        if (topology.settled().eviction() instanceof Eviction eviction) {
+            return topology.serves(member) && timers.hasBeenDown(member, timings.probation(eviction));
+        }
+        // This node may not have noticed the failure yet, so the member must also have heard of the proposal.
+        return cluster.isUp(member)
+                && cluster.records().get(member) instanceof MemberDescriptor record
+                && record.progress().settled() == proposal.base()
+                && proposal.id().equals(record.progress().proposal());
+    }
+
+    /** Returns the nodes that must consent: the members of the next ring. */
+    SortedSet<NodeId> voters(EvictionStatus status) {
+        SortedSet<NodeId> voters = new TreeSet<>(cluster.topology().membersAndEvicted());
+        if (status.stage() == Stage.DUE) {
+            voters.remove(status.member());
+        }
+        return voters;
+    }
+
+    boolean isProposer() {
+        return cluster.topology().settled().memberIds().stream().filter(member -> !cluster.isDown(member)).limit(1).anyMatch(self::equals);
+    }
+
+    Consent consent(Message.EvictionQuestion question, ControlEvent.StorageObserved own) {
+        Ring ring = cluster.topology().settled();
+        if (ring.version() != question.ringVersion() || cluster.topology().target() != null) {
+            return Consent.OTHER_RING;
+        }
+        if (ring.isEvicted(question.member())) {
+            return ring.isEvicted(self) && !own.isEmpty() ? Consent.NOT_EMPTY : Consent.GIVEN;
+        }
+        if (!timings.evicts()) {
+            return Consent.NO_SETTING;
+        }
+        if (!isOverdue(question.member())) {
+            return Consent.TOO_EARLY;
+        }
+        return own.isComplete() ? Consent.GIVEN : Consent.INCOMPLETE;
+    }
+
+    static Optional<Objection> objection(NodeId voter, Message.@Nullable EvictionAnswer answer, NodeId member) {
+        if (answer == null) {
+            return Objection.of(voter + " does not answer, or runs an older version");
+        }
+        return switch (answer.consent()) {
+            case GIVEN -> Optional.empty();
+            case OTHER_RING -> Objection.of(voter + " has not settled on the same ring");
+            case NO_SETTING -> Objection.of(voter + " runs without --evict-after: set it on all members");
+            case TOO_EARLY -> Objection.of(voter + " has not found " + member + " down for the whole period yet");
+            case INCOMPLETE -> Objection.of(voter + " is rebuilding partitions, and " + member + " may hold what it lacks: bring " + member + " back, or remove it by force");
+            case NOT_EMPTY -> Objection.of(voter + " is handing off its data");
+        };
+    }
+}

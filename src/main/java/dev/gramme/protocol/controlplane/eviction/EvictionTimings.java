@@ -1,0 +1,23 @@
+package dev.gramme.protocol.controlplane.eviction;
+
+import java.time.Duration;
+import dev.gramme.model.ring.Eviction;
+/**
+ * How long the members wait before they act without an operator.
+ *
+ * @param evictAfter how long a member must be down to be evicted, and then up to rejoin; zero never evicts
+ * @param rejoinAfter how long a member that an operator has evicted must be up to rejoin
+ */
+public record EvictionTimings(Duration evictAfter, Duration rejoinAfter) {
+    public static EvictionTimings of(Duration evictAfter) {
+        return new EvictionTimings(evictAfter, Duration.ofMinutes(1));
+    }
+
+    boolean evicts() {
+        return !evictAfter.isZero();
+    }
+
+    Duration probation(Eviction eviction) {
+        return eviction.isAutomatic() && evicts() ? evictAfter : rejoinAfter;
+    }
+}

@@ -1,0 +1,151 @@
+package dev.gramme.protocol.controlplane.eviction;
+
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.follow.KnownCluster;
+import java.util.List;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.model.ring.NodeId;
+import org.jspecify.annotations.Nullable;
+import dev.gramme.model.text.Objection;
+import java.util.Optional;
+import java.util.SortedMap;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.TreeMap;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+
+/**
+ * Evicts a member that stays down, and lets an evicted member rejoin. The control plane drives it once a second. It
+ * polls the other nodes when the {@link EvictionRules} allow a change, and asks for that change if all consent.
+ */
+public final class Evictor {
+    /** After this time, a poll ends without the answers that are missing. */
+    private static final long POLL_NANOS = 2_500_000_000L;
+
+    /** A plan for a large ring takes seconds, so a refused one is not made again at once. */
+    private static final long RETRY_NANOS = 5_000_000_000L;
+
+    private final NodeId self;
+    private final EvictionTimings timings;
+    private final LivenessTimers timers = new LivenessTimers();
+    private final SortedMap<NodeId, Message.EvictionAnswer> answers = new TreeMap<>();
+    private ControlEvent.StorageObserved own = new ControlEvent.StorageObserved(false, false, 0);
+
+    /** The question of the poll in progress; null between polls. */
+    private Message.@Nullable EvictionQuestion question;
+
+    private long round;
+
+    /** The earliest time for another poll or command, which also ends the poll in progress. */
+    private long nextNanos = Long.MIN_VALUE;
+
+    private @Nullable ClusterCommand requested;
+
+    /** Why the proposer's last poll changed nothing. */
+    private String obstacle = "";
+
+    /** @param bootId keeps answers to an earlier process from counting */
+    public Evictor(NodeId self, long bootId, EvictionTimings timings) {
+        this.self = self;
+        this.round = bootId;
+        this.timings = timings;
+    }
+
+    public void observed(ControlEvent.StorageObserved storage, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
+        own = storage;
+        timers.observe(cluster, nowNanos);
+        EvictionRules rules = rules(cluster);
+        EvictionStatus status = rules.status();
+        if (status == null || !status.waitingFor().isEmpty()) {
+            question = null;
+            obstacle = "";
+            if (rules.shouldWithdraw()) {
+                effects.add(new ControlEffect.ChangeRing(new ClusterCommand.Cancel()));
+            }
+        } else if (rules.isProposer() && nowNanos >= nextNanos) {
+            if (question == null) {
+                poll(status, rules, nowNanos, effects);
+            } else {
+                decide(question, status, rules, nowNanos, effects);
+            }
+        }
+    }
+
+    private void poll(EvictionStatus status, EvictionRules rules, long nowNanos, List<ControlEffect> effects) {
+        Message.EvictionQuestion asked = new Message.EvictionQuestion(++round, rules.cluster().topology().settled().version(), status.member(), obstacle);
+        question = asked;
+        nextNanos = nowNanos + POLL_NANOS;
+        answers.clear();
+        for (NodeId voter : rules.voters(status)) {
+            if (voter.equals(self)) {
+                answers.put(self, answer(asked, rules));
+            } else if (rules.cluster().records().get(voter) instanceof MemberDescriptor record && record.wireFormat() >= Formats.EVICTIONS) {
+                effects.add(new ControlEffect.Send(voter, asked));
+            }
+        }
+    }
+
+    private Message.EvictionAnswer answer(Message.EvictionQuestion asked, EvictionRules rules) {
+        return new Message.EvictionAnswer(asked.round(), rules.consent(asked, own), own.freeBytes());
+    }
+
+    public void received(NodeId from, Message.EvictionPoll poll, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
+        timers.observe(cluster, nowNanos);
+        EvictionRules rules = rules(cluster);
+        switch (poll) {
+            case Message.EvictionQuestion asked -> {
+                obstacle = asked.obstacle();
+                effects.add(new ControlEffect.Send(from, answer(asked, rules)));
+            }
+            case Message.EvictionAnswer answer -> {
+                if (question instanceof Message.EvictionQuestion asked && answer.round() == asked.round()
+                        && rules.status() instanceof EvictionStatus status && status.waitingFor().isEmpty()) {
+                    answers.put(from, answer);
+                    if (answers.keySet().containsAll(rules.voters(status))) {
+                        decide(asked, status, rules, nowNanos, effects);
+                    }
+                }
+            }
+        }
+    }
+
+    private void decide(Message.EvictionQuestion asked, EvictionStatus status, EvictionRules rules, long nowNanos, List<ControlEffect> effects) {
+        question = null;
+        Optional<Objection> objection = rules.voters(status).stream()
+                .flatMap(voter -> EvictionRules.objection(voter, answers.get(voter), asked.member()).stream())
+                .findFirst();
+        if (objection.isPresent()) {
+            obstacle = objection.get().reason();
+            nextNanos = nowNanos;
+            return;
+        }
+        SortedMap<NodeId, Long> freeBytes = new TreeMap<>();
+        answers.forEach((voter, answer) -> freeBytes.put(voter, answer.freeBytes()));
+        StagedChange.Kind kind = status.stage() == Stage.DUE ? StagedChange.Kind.EVICT : StagedChange.Kind.JOIN;
+        long base = asked.ringVersion();
+        requested = new ClusterCommand.Follow(base, List.of(new StagedChange(asked.member(), 0, base, kind, 0, null)), freeBytes);
+        nextNanos = nowNanos + RETRY_NANOS;
+        effects.add(new ControlEffect.ChangeRing(requested));
+    }
+
+    /** Must be told the outcome of every command, to learn why a plan of its own was refused. */
+    public void administered(ClusterCommand command, ClusterCommandOutcome outcome) {
+        if (command.equals(requested)) {
+            obstacle = outcome.refusal();
+        }
+    }
+
+    /** Returns null if no member is evicted or due. */
+    public @Nullable EvictionStatus status(KnownCluster cluster) {
+        EvictionStatus status = rules(cluster).status();
+        return status != null && status.waitingFor().isEmpty() ? new EvictionStatus(status.member(), status.stage(), obstacle) : status;
+    }
+
+    private EvictionRules rules(KnownCluster cluster) {
+        return new EvictionRules(self, cluster, timers, timings);
+    }
+}

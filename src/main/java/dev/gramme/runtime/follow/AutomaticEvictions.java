@@ -1,0 +1,40 @@
+package dev.gramme.runtime.follow;
+
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import java.util.function.Consumer;
+import dev.gramme.runtime.loops.ControlLoop;
+import dev.gramme.runtime.beans.FollowedChange;
+import java.util.List;
+import org.jboss.logging.Logger;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
+import dev.gramme.model.ring.Topology;
+/** Carries out the ring changes by which the control plane evicts a member or lets it rejoin, and records them. */
+public final class AutomaticEvictions {
+    private static final Logger LOG = Logger.getLogger("gramme");
+
+    private final ControlLoop control;
+    private final Consumer<FollowedChange> audit;
+
+    public AutomaticEvictions(ControlLoop control, Consumer<FollowedChange> audit) {
+        this.control = control;
+        this.audit = audit;
+    }
+
+    /** A refusal is not logged, because it would be repeated. The node's status shows it. */
+    public void change(ClusterCommand command) {
+        Topology before = control.view().topology();
+        control.administer(command, outcome -> {
+            if (outcome.plan() instanceof RingPlan plan) {
+                record(plan.id(), FollowLoop.describe(plan.changes().getFirst()));
+                plan.warnings().forEach(warning -> LOG.warnf("plan %s: %s", plan.id(), warning));
+            } else if (outcome.refusal().isEmpty()) {
+                record("", (before.settled().eviction() == null ? "withdraw evict " : "withdraw join ") + before.evicted());
+            }
+        });
+    }
+
+    private void record(String plan, String change) {
+        LOG.infof("this node changes the ring: %s", change);
+        audit.accept(new FollowedChange("eviction", plan, List.of(change)));
+    }
+}

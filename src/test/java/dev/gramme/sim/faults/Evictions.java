@@ -1,0 +1,148 @@
+package dev.gramme.sim.faults;
+
+import java.util.ArrayList;
+import java.util.function.BooleanSupplier;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.sim.disk.DiskContents;
+import java.time.Duration;
+import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
+import dev.gramme.protocol.codec.Formats;
+import java.util.stream.IntStream;
+import java.util.List;
+import dev.gramme.sim.network.NetworkPartition;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.clients.Operator;
+import dev.gramme.model.ring.Phase;
+import java.util.function.Predicate;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.RareCase;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.sim.Scenario;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.model.ring.Topology;
+import java.util.TreeSet;
+/** Takes one member at a time away until it is evicted. It records no loss, so the checkers excuse none. */
+public final class Evictions {
+    public static final Duration PERIOD = Duration.ofSeconds(2);
+
+    private static final long POLL_NANOS = 10 * Timeline.MILLI;
+    private static final long PATIENCE_NANOS = 12 * Timeline.SECOND;
+
+    private final SimCluster cluster;
+    private final Timeline timeline;
+    private final BooleanSupplier healed;
+    private final Randomness dice;
+    private final boolean hasOperator;
+    private final Operator operator;
+
+    Evictions(SimCluster cluster, BooleanSupplier healed, Randomness dice, boolean hasOperator) {
+        this.cluster = cluster;
+        this.timeline = cluster.timeline();
+        this.healed = healed;
+        this.dice = dice;
+        this.hasOperator = hasOperator;
+        this.operator = new Operator(cluster);
+    }
+
+    public static EvictionTimings timings(Scenario scenario) {
+        return new EvictionTimings(scenario.has(Fault.EVICT_AUTOMATICALLY) ? PERIOD : Duration.ZERO, Duration.ofSeconds(1));
+    }
+
+    /** Reports the storage to the control plane once a second, as the runtime does. */
+    public static void observe(SimNode node, NodeProcess process) {
+        SimCluster cluster = node.cluster();
+        if (areSupported(cluster)) {
+            DiskContents disk = node.disk().visible();
+            int partitions = disk.partitionsWithStates().size();
+            boolean isEmpty = partitions == 0 && disk.hintCount() == 0 && process.changesLagMillis() == 0;
+            boolean isComplete = IntStream.range(0, cluster.partitions())
+                    .filter(partition -> process.topology().settled().owns(node.id(), partition))
+                    .noneMatch(node.disk().incompletePartitions()::isIncomplete);
+            process.post(new ControlEvent.StoredBytesChanged(partitions));
+            process.post(new ControlEvent.StorageObserved(isComplete, isEmpty, node.disk().isKnownFull() ? 0 : 1L << 40));
+        }
+        cluster.timeline().after(Timeline.SECOND, () -> node.run(process, () -> observe(node, process)));
+    }
+
+    /** Simulated members all announce the newest format, so they can't check this themselves. */
+    private static boolean areSupported(SimCluster cluster) {
+        return cluster.olderVersions().allUnderstand(Formats.EVICTIONS);
+    }
+
+    void begin() {
+        later(dice.between(200, 2_000), this::takeAway);
+    }
+
+    private void takeAway() {
+        Ring ring = cluster.rings().settled();
+        SimNode node = cluster.node(ring.evicted() instanceof NodeId evicted && dice.chance(0.5) ? evicted : dice.pick(List.copyOf(ring.memberIds())));
+        NetworkPartition split = new NetworkPartition(new TreeSet<>(List.of(node.id())), false);
+        cluster.disturbed();
+        node.note("is taken away");
+        cluster.network().split(split);
+        if (dice.chance(0.3)) {
+            node.crash();
+        }
+        if (hasOperator && areSupported(cluster)) {
+            evict(node.id(), () -> !cluster.network().splits().contains(split));
+        }
+        Runnable back = () -> bringBack(node, split);
+        long deadlineNanos = timeline.nowNanos() + PATIENCE_NANOS;
+        if (ring.evicted() != null) {
+            later(dice.between(1_000, 6_000), back);
+        } else if (dice.chance(0.4)) {
+            Phase phase = dice.pick(List.of(Phase.values()));
+            await(topology -> topology.evicted() != null && (topology.target() == null || topology.phase() == phase), deadlineNanos, back);
+        } else {
+            await(topology -> topology.settled().evicted() != null, deadlineNanos, () -> later(dice.between(500, 8_000), back));
+        }
+    }
+
+    private void evict(NodeId member, BooleanSupplier isBack) {
+        List<ClusterCommand.Stage> stages = new ArrayList<>(List.of(Operator.stage(StagedChange.Kind.EVICT, member)));
+        NodeId other = dice.pick(List.copyOf(cluster.rings().settled().memberIds()));
+        if (!other.equals(member) && dice.chance(0.4)) {
+            stages.add(Operator.weight(other, dice.pick(List.of(50, 200))));
+        }
+        operator.run(new Operator.Task(List.of(stages), contact -> !contact.equals(member), isBack));
+    }
+
+    private void bringBack(SimNode node, NetworkPartition split) {
+        cluster.disturbed();
+        if (dice.chance(0.4)) {
+            // A quarantine would spare the writes of the current run.
+            node.crash();
+        }
+        node.start();
+        node.note("is back");
+        cluster.network().reconnect(split);
+        if (cluster.rings().settled().isEvicted(node.id())) {
+            cluster.reached(RareCase.EVICTED_MEMBER_RETURNED);
+        }
+        later(dice.between(300, 7_000), this::takeAway);
+    }
+
+    private void await(Predicate<Topology> ofAnyMember, long deadlineNanos, Runnable then) {
+        if (healed.getAsBoolean()) {
+            return;
+        }
+        if (timeline.nowNanos() >= deadlineNanos || cluster.serving().stream().map(NodeProcess::topology).anyMatch(ofAnyMember)) {
+            then.run();
+        } else {
+            timeline.after(POLL_NANOS, () -> await(ofAnyMember, deadlineNanos, then));
+        }
+    }
+
+    private void later(long millis, Runnable action) {
+        timeline.after(millis * Timeline.MILLI, () -> {
+            if (!healed.getAsBoolean()) {
+                action.run();
+            }
+        });
+    }
+}
