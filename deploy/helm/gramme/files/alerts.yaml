@@ -138,6 +138,14 @@ groups:
           summary: "The rebuild of {{ $labels.instance }} makes no progress"
           runbook_url: docs/alerts.md#rebuilding
 
+      - alert: GrammeMemberEvicted
+        expr: max by (job) (gramme_members_evicted) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member is evicted; purges wait until it rejoins or is removed"
+          runbook_url: docs/alerts.md#member-evicted
+
       - alert: GrammeRingChangeBlocked
         expr: |
           max by (job) (gramme_ring_changing) == 1

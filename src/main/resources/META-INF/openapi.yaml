@@ -1292,6 +1292,19 @@ paths:
         "404": {$ref: "#/components/responses/noSuchNode"}
         "409": *refused
         "503": {$ref: "#/components/responses/unavailable"}
+  /v1/cluster/evict:
+    post:
+      tags: [cluster]
+      operationId: evict
+      summary: Stage the eviction of an absent member
+      description: "Other members take over its partitions, but its data stays valid. If it returns, it hands that off and rejoins. Tombstones are not purged until then, or until it is removed."
+      requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/EvictRequest"}, example: {node: n3}}}}
+      responses:
+        "200": {description: The new plan., content: {application/json: *plan}}
+        "400": {$ref: "#/components/responses/bad"}
+        "404": {$ref: "#/components/responses/noSuchNode"}
+        "409": *refused
+        "503": {$ref: "#/components/responses/unavailable"}
   /v1/cluster/weight:
     post:
       tags: [cluster]

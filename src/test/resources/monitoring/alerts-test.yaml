@@ -310,6 +310,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'gramme_members_evicted{job="gramme",instance="a"}', values: 1+0x120}
+      - {series: 'gramme_members_evicted{job="gramme-healthy",instance="a"}', values: 0+0x120}
+    alert_rule_test:
+      - {alertname: GrammeMemberEvicted, eval_time: 4m}
+      - alertname: GrammeMemberEvicted
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: gramme}
+            exp_annotations:
+              summary: A member is evicted; purges wait until it rejoins or is removed
+              runbook_url: docs/alerts.md#member-evicted
+
+  - interval: 1m
+    input_series:
       - {series: 'gramme_follow_stalled_leaves{job="gramme",instance="a"}', values: 1+0x120}
       - {series: 'gramme_follow_stalled_leaves{job="gramme-healthy",instance="a"}', values: 0+0x120}
     alert_rule_test:

@@ -9,6 +9,7 @@ const VERDICTS = { critical: 'Unhealthy', warning: 'Needs attention' };
 /** By rule, the view that helps with a finding. */
 const LINKS = {
   'member-down': ([node]) => html`<a href="#/change?node=${encodeURIComponent(node)}">Change the ring</a>`,
+  'member-evicted': ([node]) => html`<a href="#/change?node=${encodeURIComponent(node)}">Change the ring</a>`,
   'ring-change': () => html`<a href="#/change">View ring changes</a>`,
   'ring-change-blocked': () => html`<a href="#/change">View the progress</a>`,
   'slow-requests': () => html`<a href="#/top">View the slow requests</a>`,

@@ -81,8 +81,8 @@ final class MemberScenarios {
                     .withNodes(5, 7));
 
     private static final List<Scenario> EVICTIONS = List.of(
- Scenario.changing("members are evicted", Fault.EVICT).with(Feature.DOCUMENTS, Feature.STRONG_KEYS),
- Scenario.of("tombstone purges despite evictions", Fault.EVICT_AUTOMATICALLY).with(Workload.MANY_DELETES).withFaultSeconds(22));
+ Scenario.changing("members are evicted", Fault.EVICT).with(Feature.RARE_TICKS, Feature.FEW_PARTITIONS, Feature.DOCUMENTS, Feature.STRONG_KEYS),
+ Scenario.of("tombstone purges despite evictions", Fault.EVICT_AUTOMATICALLY).with(Feature.RARE_TICKS, Feature.FEW_PARTITIONS).with(Workload.MANY_DELETES).withFaultSeconds(22));
 
     /** Clusters that follow the size of a StatefulSet. */
     private static final List<Scenario> PODS = List.of(

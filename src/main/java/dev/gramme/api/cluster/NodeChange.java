@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeChange(
         @Schema(description = "Empty for a change of N.") String node,
 
-        @Schema(enumeration = {"join", "leave", "replace", "remove", "weight", "zone", "replicas"})
+        @Schema(enumeration = {"join", "leave", "replace", "remove", "weight", "zone", "replicas", "evict"})
         String change,
 
         @Schema(description = "The new weight, if that is the change.") @Nullable

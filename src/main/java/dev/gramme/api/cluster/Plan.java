@@ -18,7 +18,7 @@ public record Plan(
         RingHead to,
         List<NodeChange> changes,
 
-        @Schema(description = "Nodes that are permanently gone.")
+        @Schema(description = "Nodes that are permanently gone, or are evicted.")
         List<String> excluded,
 
         List<Share> shares,

@@ -34,6 +34,21 @@ abstract class StagingCommand extends ClientCommand {
         }
     }
 
+    @Command(name = "evict", description = {
+                "Stage the eviction of an absent node, which may return.",
+                "The other members restore its copies, and nothing that it holds is lost. Tombstones are not purged"
+                        + " until it has rejoined or is removed. Prints the resulting plan. Nothing changes until it is committed."
+            })
+    static final class Evict extends StagingCommand {
+        @Parameters(paramLabel = "NODE", description = "Member that is down.")
+        private String node = "";
+
+        @Override
+        public Integer call() {
+            return stage("evict", new RingRequest.Evict(node));
+        }
+    }
+
     @Command(
             name = "remove",
             description = {

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.RingChange;
@@ -77,8 +78,15 @@ final class RingRules {
                     blockers,
                     "The ring change can't finish without " + Findings.names(blockers),
                     evidence.absentMembers().stream().allMatch(Whereabouts::isDown)
-                            ? "Start each of these nodes, or run `gramme cluster remove --force` if one is permanently lost."
+                            ? "Start each of these nodes, or run `gramme cluster remove --force` if one is permanently lost." + (blockers.size() == 1 && evidence.status().eviction() == null ? " To go on without losing its data, run `gramme cluster evict " + blockers.getFirst() + "`." : "")
                             : "It continues when they are back. The findings above say why they are away.");
+        }
+    }
+
+    static void eviction(Evidence evidence, Findings findings) {
+        if (evidence.status().eviction() instanceof EvictedMember evicted) {
+            String waiting = evicted.waitingFor().isEmpty() ? "" : Findings.sentence(evicted.waitingFor()) + " ";
+            findings.add(evicted.node(), evicted.summary(), waiting + "Purges of tombstones wait until " + evicted.node() + " is back in the ring, or removed.");
         }
     }
 
@@ -91,7 +99,7 @@ final class RingRules {
             return;
         }
         for (Member member : status.members()) {
-            if (!member.inRing()
+            if (!member.inRing() && !member.id().equals(status.ring().evicted())
                     && member.liveness().equals("up")
                     && !member.standing().equals("leaving-for-restart")) {
                 String ifLeft = member.storedBytes() == 0

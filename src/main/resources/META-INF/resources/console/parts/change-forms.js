@@ -8,8 +8,8 @@ const STAGED = 'Staged the change. Review the plan, then commit it.';
 
 export function forms(page, { members, ring }, hasPlan) {
   const inRing = members.filter((member) => member.inRing);
-  const others = members.filter((member) => !member.inRing);
-  const dead = inRing.filter((member) => member.liveness === 'down');
+  const others = members.filter((member) => !member.inRing && member.id !== ring.evicted);
+  const dead = members.filter((member) => !others.includes(member) && member.liveness === 'down');
   const wanted = page.query.get('node');
   const choice = (label, name, id, nodes) =>
     html`<label
@@ -26,8 +26,9 @@ export function forms(page, { members, ring }, hasPlan) {
     replicas(page, ring),
   ];
   const replacement = replace(page, dead.length ? dead : inRing, others, choice);
+  const eviction = dead.length === 1 && !ring.evicted ? [evict(page, dead, choice)] : [];
   // An operator with a dead node looks for what helps.
-  const all = dead.length ? [replacement, remove(page, dead, choice), ...usual] : [...usual, replacement];
+  const all = dead.length ? [replacement, ...eviction, remove(page, dead, choice), ...usual] : [...usual, replacement];
   return html`<h2 class="gap">${hasPlan ? 'Add to the plan' : 'Stage a change'}</h2>
     <div class="columns">${all}</div>`;
 }
@@ -111,6 +112,13 @@ function replace(page, old, others, choice) {
     }
   </form>`;
 }
+
+const evict = (page, dead, choice) =>
+  html`<form class="panel" id="evict" @submit=${stage(page, 'evict', ({ node }) => ({ node: node.value }))}>
+    <h2>Evict an absent node</h2>
+    <p class="quiet">The others restore its copies. If it returns, it hands over its data and rejoins.</p>
+    ${choice('Node', 'node', 'evict-node', dead)}<button>Stage</button>
+  </form>`;
 
 function remove(page, dead, choice) {
   const giveUp = page.run(async (event) => {

@@ -98,6 +98,8 @@ function inWords({ change, node, weight, successor, zone, replicas }) {
       return `${node} leaves`;
     case 'replace':
       return `${successor} replaces ${node}`;
+    case 'evict':
+      return `${node} is evicted`;
     case 'remove':
       return `${node} is removed by force`;
     case 'zone':

@@ -49,7 +49,8 @@ export function show(page) {
 
 /** Returns nothing if nothing is staged and no node waits. */
 async function planOf({ staged, members, ring }) {
-  if (ring.version === 0 || (!staged.length && members.every((member) => member.inRing))) return {};
+  const isAnyWaiting = members.some(({ id, inRing }) => !inRing && id !== ring.evicted);
+  if (ring.version === 0 || (!staged.length && !isAnyWaiting)) return {};
   try {
     return { plan: await get('v1/cluster/plan?owners=true') };
   } catch (error) {

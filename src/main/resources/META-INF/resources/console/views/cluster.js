@@ -89,7 +89,7 @@ function view({ status, diagnosis, owners, hour, upkeep, keys }, chosen, point) 
               </tr>
             </thead>
             <tbody>
-              ${status.members.map((member) => row(member, status.seenBy, hour.timeline, colours, chosen, point))}
+              ${status.members.map((member) => row(member, status, hour.timeline, colours, chosen, point))}
             </tbody>
           </table>
         </section>
@@ -144,7 +144,7 @@ function health(status, findings) {
   </section>`;
 }
 
-function row(member, seenBy, timeline, colours, chosen, point) {
+function row(member, { seenBy, ring }, timeline, colours, chosen, point) {
   const { id } = member;
   const load = nodes.get(id);
   const { report, now = {} } = load ?? {};
@@ -168,7 +168,7 @@ function row(member, seenBy, timeline, colours, chosen, point) {
       >
       <small>${about.filter(Boolean).join(' · ')}</small>
     </td>
-    <td>${state(member)}</td>
+    <td>${state(member, id === ring.evicted)}</td>
     <td class="number less">
       ${number(member.partitions)}${member.partitionsAfter === member.partitions ? nothing : html` → ${number(member.partitionsAfter)}`}
     </td>
@@ -182,14 +182,14 @@ function row(member, seenBy, timeline, colours, chosen, point) {
   </tr>`;
 }
 
-function state(member) {
-  const wasStopped = member.standing === 'leaving-for-restart' && !member.problem;
+function state(member, isEvicted) {
+  const wasStopped = !isEvicted && member.standing === 'leaving-for-restart' && !member.problem;
   if (wasStopped && !member.inRing && !member.partitionsAfter) {
     return html`<span class="state">left</span>`;
   }
   const words = [
     wasStopped ? 'restarting' : member.liveness,
-    ...(member.inRing ? [] : ['not in the ring']),
+    ...(member.inRing ? [] : [isEvicted ? 'evicted' : 'not in the ring']),
     ...(member.writable ? [] : ['read-only']),
   ].join(', ');
   return html`<span

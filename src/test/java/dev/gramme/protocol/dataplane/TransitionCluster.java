@@ -1,5 +1,6 @@
 package dev.gramme.protocol.dataplane;
 
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
@@ -58,6 +59,11 @@ public final class TransitionCluster {
         members.forEach(
                 id -> ringMembers.add(new RingMember(id, "z" + id.name().substring(1), RingMember.DEFAULT_WEIGHT)));
         return propose(Claim.change(settled, ringMembers), excluded);
+    }
+
+    public void proposeEviction(Collection<NodeId> members, NodeId evicted) {
+        propose(members, evicted);
+        propose(target().withEviction(Eviction.of(evicted, settled)), evicted);
     }
 
     public Proposal proposeReplicas(int replicas) {

@@ -162,6 +162,26 @@ class TransferSourceFaultsTest extends TransferFixture {
     }
 
     @Test
+    void an_eviction_waits_for_an_incomplete_source_whereas_a_forced_removal_takes_what_is_left() {
+        fill();
+        NodeId absent = four.id(3);
+        nodes.down(absent);
+        forgetsAndIsFull(four.id(2));
+        nodes.disks.get(four.id(2)).writable = true;
+        List<NodeId> left = List.of(four.id(1), four.id(2), joiningNode);
+
+        four.proposeEviction(left, absent);
+        left.forEach(node -> four.setPhase(node, Phase.PREPARED, true, new BitSet()));
+        nodes.pass(100_000);
+        assertTrue(received().isEmpty(), "only n3 may have the writes that n2 has lost");
+
+        four.propose(left, absent);
+        left.forEach(node -> four.setPhase(node, Phase.PREPARED, true, new BitSet()));
+        nodes.pass(100_000);
+        assertFalse(received().isEmpty());
+    }
+
+    @Test
     void a_receiver_waits_for_a_broken_source_while_another_owner_is_excluded() {
         fill();
         NodeId broken = four.id(2);

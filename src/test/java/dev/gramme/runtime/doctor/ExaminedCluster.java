@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Diagnosis;
@@ -33,6 +34,10 @@ public final class ExaminedCluster {
     long lastHeardMillis = 9_000;
     boolean writable = true;
     boolean inRing = true;
+
+ @Nullable
+ EvictedMember eviction;
+
     String version = "0.5.0";
     boolean reports = true;
     long clockAheadMillis = 1_900;
@@ -100,7 +105,7 @@ public final class ExaminedCluster {
     }
 
     public ClusterStatus status() {
-        RingHead ring = new RingHead(1, "", replicas, 8, NODES, null);
+        RingHead ring = new RingHead(1, "", replicas, 8, NODES, eviction == null ? null : eviction.node());
         RingChange change =
                 new RingChange(List.of(new RingChange.Progress("n2", "prepared", 4, 1, 0, 0, 0, null)), "2", ring);
         Member second = new Member(
@@ -135,7 +140,7 @@ public final class ExaminedCluster {
                 0,
                 List.of(),
                 List.of(member("n1", "serving"), second, member("n3", standingOfN3)),
-                List.of(new Site("west", 3, 3, 3, 1, 0, 0)), null);
+                List.of(new Site("west", 3, 3, 3, 1, 0, 0)), eviction);
     }
 
     private Member member(String node, String standing) {

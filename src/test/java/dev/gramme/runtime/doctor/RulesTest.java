@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.EvictedMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.backup.LastBackup;
@@ -117,7 +118,12 @@ class RulesTest {
                 cluster.lastBackup = new LastBackup(7_200, 900);
                 yield "backup is 2 h";
             }
-            case RING_CHANGE_BLOCKED -> {
+            case MEMBER_EVICTED -> {
+ cluster.inRing = false;
+ cluster.eviction = new EvictedMember("n2", "returned", "n2 has returned", "n2 is handing off its data");
+ yield "n2 is handing off its data. Purges of tombstones wait until n2";
+ }
+ case RING_CHANGE_BLOCKED -> {
                 cluster.isChanging = true;
                 cluster.liveness = "down";
                 yield "can't finish without n2";

@@ -1,5 +1,7 @@
 package dev.gramme.sim.mutants;
 
+import java.util.BitSet;
+import java.util.TreeSet;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
@@ -222,6 +224,26 @@ final class RingChangeMutants {
                 @Override
                 public void renewActor() {}
             };
+        }
+    }
+
+    /** The data planes forget an evicted member, as they would an hour after its forced removal. */
+    static final class ForgetsEvictedMember implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof DataEvent.ViewChanged(ClusterView view)) || view.topology().evicted() == null || view.topology().target() != null) {
+                return event;
+            }
+            Topology forgetful = Topologies.of(view.topology().epoch(), view.ring().withEviction(null), null, null, false, new BitSet());
+            return new DataEvent.ViewChanged(new ClusterView(forgetful, view.liveness(), new TreeSet<>(), view.olderFormats(), view.bootIds(), view.isCurrent(), view.sites()));
+        }
+    }
+
+    /** A member that returns from its eviction drops its partitions, as if their owners had everything. */
+    static final class SkipsHandoffAfterEviction implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return map(effects, effect -> effect instanceof ControlEffect.PersistTopology write ? new ControlEffect.PersistTopology(write.sequence(), write.topology(), 0) : effect);
         }
     }
 

@@ -121,6 +121,15 @@ public class RingChangeResource {
     }
 
     @POST
+    @Path("evict")
+    public Uni<Reply> evict(@Context RoutingContext http) {
+        return run(http, RingRequest.Evict.class, body -> {
+            NodeId evicted = known("node", body.node());
+            return stage(new ClusterCommand.Stage(StagedChange.Kind.EVICT, evicted, /* weight= */ 0, null));
+        });
+    }
+
+    @POST
     @Path("weight")
     public Uni<Reply> weight(@Context RoutingContext http) {
         return run(http, RingRequest.Weight.class, body -> {

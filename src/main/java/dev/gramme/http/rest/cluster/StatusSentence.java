@@ -34,7 +34,10 @@ final class StatusSentence {
         if (isMember && willBeMember) {
             return self + " is a member of ring " + topology.settled().version();
         }
-        if (isMember) {
+        if (topology.latest().isEvicted(self)) {
+ return self + " was evicted: keep it running, so that it hands off its data and rejoins";
+ }
+ if (isMember) {
             return self + " is leaving: it hands its partitions over to their new owners";
         }
         if (willBeMember) {

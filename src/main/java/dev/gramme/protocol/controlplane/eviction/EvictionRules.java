@@ -66,10 +66,11 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
     }
 
     private Optional<String> waitForOthers(NodeId member) {
+ String remedy = cluster.topology().settled().isEvicted(member) ? "start it, or remove it by force" : "start it or " + member + ", or remove both by force";
         return cluster.topology().requiredMembers().stream()
                 .filter(other -> !other.equals(member) && cluster.isDown(other))
                 .findFirst()
-                .map(other -> other + " is down, and all other members are needed: start it, or remove it by force");
+                .map(other -> other + " is down, and all other members are needed: " + remedy);
     }
 
     /** Whether the change in progress evicts a member that is back, or readmits one that has gone again. */

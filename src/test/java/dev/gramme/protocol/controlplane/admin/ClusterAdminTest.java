@@ -309,6 +309,16 @@ class ClusterAdminTest {
     }
 
     @Test
+    void an_eviction_needs_the_new_version_on_all_other_members_and_then_keeps_older_nodes_out() {
+        down(N4);
+        assertTrue(stage(StagedChange.Kind.EVICT, N4, 0, null).contains("does not support evictions"));
+        format = Formats.EVICTIONS;
+        first.memberIds().headSet(N4).forEach(id -> up(id, first.zoneOf(id), 100));
+        assertEquals("", stage(StagedChange.Kind.EVICT, N4, 0, null));
+        assertTrue(CompatibilityCheck.objectionToReplicas(3, Objects.requireNonNull(records.get(N4)), agreement.table(), true).isPresent());
+    }
+
+    @Test
     void a_live_member_can_be_neither_removed_nor_replaced() {
         up(N5, "zone-1", 100);
         assertContains(stage(StagedChange.Kind.REMOVE, N2, 0, null), "n2 is alive", "gramme cluster leave n2");

@@ -1,0 +1,140 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.model.ring.Ring;
+import org.junit.jupiter.api.Test;
+import static dev.gramme.protocol.controlplane.ControlCluster.node;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+import dev.gramme.protocol.message.StagedChange.Kind;
+
+class AutomaticEvictionTest extends EvictionFixture {
+    AutomaticEvictionTest() {
+        start("aabbc", PERIOD_SECONDS);
+    }
+
+    @Test
+    void a_dead_member_is_evicted_and_rejoins_once_it_is_empty() {
+        Ring first = topology().settled();
+        kill(1);
+        assertWaits(Stage.AWAY, "remove --force n1");
+        assertRingFilesHaveFormat(5);
+
+        storage.put(node(1), new StorageObserved(true, /* isEmpty= */ false, HEALTHY.freeBytes()));
+        cluster.restart(1);
+        run(LONG_SECONDS);
+        assertWaits(Stage.RETURNED, "n1 is handing off");
+
+        storage.clear();
+        run(4);
+        assertThat(topology().settled().members()).isEqualTo(first.members());
+        assertRingFilesHaveFormat(4);
+    }
+
+    @Test
+    void a_member_that_keeps_restarting_does_not_rejoin() {
+        kill(4);
+        for (int i = 0; i < 3; i++) {
+            cluster.restart(4);
+            run(PERIOD_SECONDS - 1);
+        }
+        assertWaits(Stage.RETURNED, "stay up for 6 s");
+    }
+
+    @Test
+    void every_member_needs_the_setting() {
+        setPeriod(3, 0);
+        kill(4);
+        assertWaits(Stage.DUE, "n3 runs without --evict-after");
+    }
+
+    @Test
+    void every_member_must_have_found_it_down_for_its_whole_period() {
+        setPeriod(3, 60);
+        kill(4);
+        assertWaits(Stage.DUE, "n3 has not found n4 down");
+    }
+
+    @Test
+    void every_member_must_be_complete() {
+        storage.put(node(3), new StorageObserved(/* isComplete= */ false, false, HEALTHY.freeBytes()));
+        kill(4);
+        assertWaits(Stage.DUE, "n3 is rebuilding");
+    }
+
+    @Test
+    void the_receivers_need_room() {
+        cluster.running().forEach(process -> process.handle(new ControlEvent.StoredBytesChanged(10L << 30)));
+        storage.put(node(3), new StorageObserved(true, false, 1L << 30));
+        kill(4);
+        run(5);
+        assertWaits(Stage.DUE, "n3 would receive");
+    }
+
+    @Test
+    void the_last_member_of_a_zone_stays() {
+        kill(5);
+        run(5);
+        assertWaits(Stage.DUE, "more copies in one zone");
+    }
+
+    @Test
+    void a_zone_that_is_down_stays() {
+        kill(3, 4);
+        assertWaits(Stage.DUE, "n4 is down");
+    }
+
+    @Test
+    void a_second_dead_member_stays() {
+        kill(4);
+        kill(1);
+        assertThat(topology().latest().memberIds()).contains(node(1)).hasSize(4);
+    }
+
+    @Test
+    void a_change_in_progress_is_left_alone() {
+        cluster.kill(4);
+        stage(Kind.WEIGHT, 1);
+        commit();
+        run(LONG_SECONDS);
+        assertWaits(Stage.DUE, "a ring change is in progress");
+    }
+
+    @Test
+    void a_cut_off_member_proposes_nothing_and_its_early_return_withdraws_its_eviction() {
+        transfers = false;
+        cluster.isolate(1);
+        run(2 * LONG_SECONDS);
+        assertThat(cluster.at(1).plane.view().topology().target()).isNull();
+        assertWaits(Stage.COPYING, "copying");
+
+        cluster.healLinks();
+        run(6);
+        assertThat(topology().latest().version()).isOne();
+        assertRingFilesHaveFormat(4);
+    }
+
+    @Test
+    void a_cancellation_restarts_the_timer() {
+        transfers = false;
+        kill(4);
+        ask(new ClusterCommand.Cancel());
+        run(PERIOD_SECONDS - 1);
+        assertThat(topology().target()).isNull();
+        run(4);
+        assertWaits(Stage.COPYING, "copying");
+    }
+
+    @Test
+    void a_rejoin_is_withdrawn_if_the_member_dies_again() {
+        kill(4);
+        transfers = false;
+        cluster.restart(4);
+        run(LONG_SECONDS);
+        assertWaits(Stage.REJOINING, "receiving");
+
+        kill(4);
+        assertThat(topology().latest().evicted()).isEqualTo(node(4));
+    }
+}

@@ -1,0 +1,106 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import java.time.Duration;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
+import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
+import java.util.stream.IntStream;
+import java.util.Map;
+import dev.gramme.model.ring.NodeId;
+import java.util.Objects;
+import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
+import dev.gramme.model.ring.Topology;
+import java.util.TreeMap;
+import static dev.gramme.protocol.controlplane.ControlCluster.node;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+import dev.gramme.protocol.message.StagedChange.Kind;
+
+/** Control planes whose storage and transfers the test plays. */
+abstract class EvictionFixture {
+    static final StorageObserved HEALTHY = new StorageObserved(true, true, 1L << 40);
+    static final int PERIOD_SECONDS = 6;
+
+    /** Enough to notice a failure, to wait for the period, and to change the ring. */
+    static final int LONG_SECONDS = 14;
+
+    final Map<NodeId, StorageObserved> storage = new TreeMap<>();
+    ControlCluster cluster = new ControlCluster(0, 1);
+    boolean transfers = true;
+
+    /** @param zones one letter for each member */
+    void start(String zones, int periodSeconds) {
+        cluster = new ControlCluster(zones.length(), 1);
+        for (int i = 1; i <= zones.length(); i++) {
+            cluster.start(i, ControlCluster.Setup.USUAL.in(RingMember.UNKNOWN_ZONE, zones.substring(i - 1, i)));
+            setPeriod(i, periodSeconds);
+        }
+        run(2);
+    }
+
+    void setPeriod(int number, int seconds) {
+        cluster.at(number).plane.evict(new EvictionTimings(Duration.ofSeconds(seconds), Duration.ofSeconds(2)));
+    }
+
+    void run(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            for (ControlCluster.Process process : cluster.running()) {
+                process.handle(storage.getOrDefault(process.id, HEALTHY));
+                Topology topology = process.plane.view().topology();
+                if (transfers && topology.transferring() && topology.proposal() instanceof Proposal proposal) {
+                    IntStream.range(0, topology.settled().partitions())
+                            .filter(p -> topology.receives(process.id, p))
+                            .forEach(p -> process.handle(new ControlEvent.PartitionReceived(proposal.id(), p, 0, 0)));
+                }
+            }
+            cluster.run(1_000);
+        }
+    }
+
+    void kill(int... numbers) {
+        IntStream.of(numbers).forEach(cluster::kill);
+        run(LONG_SECONDS);
+    }
+
+    /** As n2 sees it, which is not the proposer. */
+    Topology topology() {
+        return cluster.at(2).plane.view().topology();
+    }
+
+    void assertWaits(Stage stage, String reason) {
+        EvictionStatus status = Objects.requireNonNull(cluster.at(2).snapshot().ring().eviction());
+        assertThat(status.stage()).isEqualTo(stage);
+        assertThat(status.waitingFor()).contains(reason);
+    }
+
+    /** Version 0.7 reads ring files up to format 4. */
+    void assertRingFilesHaveFormat(int format) {
+        for (ControlCluster.Process process : cluster.running()) {
+            byte[] file = PersistedTopologyCodec.encode(Objects.requireNonNull(process.savedTopology));
+            assertThat((int) file[0]).isEqualTo(format);
+            assertThat(PersistedTopologyCodec.decode(file)).isEqualTo(process.savedTopology);
+        }
+    }
+
+    ClusterCommandOutcome ask(ClusterCommand command) {
+        cluster.at(2).handle(new ControlEvent.Administer(1, command));
+        return Objects.requireNonNull(cluster.at(2).answer());
+    }
+
+    /** Returns the refusal; empty if there is none. A new weight is 200. */
+    String stage(Kind kind, int number) {
+        return ask(new ClusterCommand.Stage(kind, node(number), 200, null)).refusal();
+    }
+
+    RingPlan commit() {
+        RingPlan plan = Objects.requireNonNull(ask(new ClusterCommand.Plan()).plan());
+        assertThat(ask(new ClusterCommand.Commit(plan.id())).refusal()).isEmpty();
+        run(3);
+        return plan;
+    }
+}

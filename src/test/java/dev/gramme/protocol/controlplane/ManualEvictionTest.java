@@ -1,0 +1,117 @@
+package dev.gramme.protocol.controlplane;
+
+import dev.gramme.protocol.catalogue.AbsentMembers;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.model.ring.ClusterView;
+import java.util.stream.IntStream;
+import java.util.List;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.access.StoredAccessKeys;
+import org.junit.jupiter.api.Test;
+import static dev.gramme.protocol.controlplane.ControlCluster.node;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+import dev.gramme.protocol.message.StagedChange.Kind;
+
+class ManualEvictionTest extends EvictionFixture {
+    ManualEvictionTest() {
+        start("aaaaa", /* periodSeconds= */ 0);
+        kill(5);
+    }
+
+    private void evict() {
+        assertThat(stage(Kind.EVICT, 5)).isEmpty();
+        assertThat(commit().warnings()).anyMatch(line -> line.contains("n5 is evicted")).noneMatch(line -> line.contains("lost"));
+    }
+
+    @Test
+    void an_eviction_frees_a_waiting_change_and_later_rings_remember_it_until_the_member_is_back() {
+        stage(Kind.WEIGHT, 1);
+        commit();
+        assertThat(topology().settled().version()).isOne();
+        evict();
+        stage(Kind.WEIGHT, 2);
+        commit();
+        assertThat(topology().settled().version()).isEqualTo(3);
+        assertWaits(Stage.AWAY, "n5 is down");
+
+        cluster.restart(5);
+        run(8);
+        assertThat(cluster.at(5).effects).as("it hands off all its partitions")
+                .anyMatch(effect -> effect instanceof ControlEffect.PersistTopology write && write.incompleteBefore() > 0);
+        assertThat(topology().settled().members().values()).extracting(RingMember::weight).containsExactly(200, 200, 100, 100, 100);
+        assertRingFilesHaveFormat(4);
+    }
+
+    @Test
+    void a_forced_removal_ends_the_eviction_even_after_all_members_have_restarted() {
+        evict();
+        IntStream.rangeClosed(1, 4).forEach(cluster::restart);
+        run(3);
+        assertThat(cluster.at(2).snapshot("n5").zone()).isEqualTo("a");
+
+        stage(Kind.REMOVE, 5);
+        assertThat(commit().moves()).isZero();
+        assertThat(topology().evicted()).isNull();
+        assertRingFilesHaveFormat(4);
+    }
+
+    @Test
+    void a_replacement_ends_the_eviction() {
+        evict();
+        cluster.startToJoin(6, StoredAccessKeys.NONE.table());
+        run(3);
+        ask(new ClusterCommand.Stage(Kind.REPLACE, node(5), 0, node(6)));
+        commit();
+        assertThat(topology().membersAndEvicted()).contains(node(6)).doesNotContain(node(5));
+    }
+
+    @Test
+    void a_staged_eviction_leaves_no_trace_in_the_format_once_it_is_cancelled() {
+        stage(Kind.EVICT, 5);
+        run(1);
+        assertRingFilesHaveFormat(5);
+        ask(new ClusterCommand.Cancel());
+        run(1);
+        assertRingFilesHaveFormat(4);
+    }
+
+    @Test
+    void only_one_member_is_evicted_and_only_while_it_is_down() {
+        assertThat(stage(Kind.EVICT, 4)).contains("n4 is alive");
+        evict();
+        kill(4);
+        assertThat(stage(Kind.EVICT, 4)).contains("n5 is evicted already");
+    }
+
+    @Test
+    void no_partition_loses_a_second_owner_in_the_same_plan() {
+        kill(4);
+        stage(Kind.EVICT, 5);
+        assertThat(stage(Kind.EVICT, 4)).contains("only one member");
+        stage(Kind.REMOVE, 4);
+        assertThat(commit().excluded()).containsExactly(node(4));
+    }
+
+    @Test
+    void three_copies_remain() {
+        ask(ClusterCommand.Stage.replicas(2));
+        assertThat(stage(Kind.EVICT, 5)).contains("at least 3 copies");
+        ask(ClusterCommand.Stage.replicas(5));
+        assertThat(stage(Kind.EVICT, 5)).contains("4 members would be left");
+        ask(new ClusterCommand.Cancel());
+        evict();
+        assertThat(ask(ClusterCommand.Stage.replicas(2)).refusal()).contains("N must stay at least 3");
+    }
+
+    @Test
+    void new_strong_buckets_count_the_evicted_member_as_absent() {
+        evict();
+        ClusterView view = cluster.at(2).plane.view();
+        BucketProperties plain = BucketProperties.builder("b").build();
+        assertThat(new AbsentMembers(List.of(), view).objectionToStrong(plain)).isEmpty();
+        assertThat(new AbsentMembers(List.of(node(4)), view).objectionToStrong(plain)).isPresent();
+    }
+}
