@@ -1,6 +1,5 @@
 package dev.gramme.runtime;
 
-import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.ring.NodeId;
@@ -8,6 +7,7 @@ import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.controlplane.ControlSettings;
+import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.BackgroundWork;
@@ -84,7 +84,7 @@ final class NodeParts {
     final ProblemSources problemSources;
     final PeerBridge peerBridge;
     final PodObserver observer;
- final Optional<FollowLoop> following;
+    final Optional<FollowLoop> following;
     final StorageWatch storageWatch;
     final BackupAge backupAge;
     final VitalsWatch vitals;
@@ -137,7 +137,7 @@ final class NodeParts {
             controlPlane.follow(FollowTimings.DEFAULT, settings.followedReplicas());
         }
         controlPlane.evict(EvictionTimings.of(settings.evictAfter()));
- control = new ControlLoop(controlPlane, environment);
+        control = new ControlLoop(controlPlane, environment);
         storage.suspendActor();
         loops = dataLoops();
 
@@ -168,11 +168,7 @@ final class NodeParts {
         environment.onNewView(storageWatch::logRebuild);
         environment.onSnapshot(background::membersChanged);
         observer = new PodObserver(settings.self(), dataDirectory, storage, control, loops, antiEntropy);
- following = Optional.ofNullable(settings.followed())
-                .map(source -> new FollowLoop(
-                        source,
-                        observer,
-                        control));
+        following = Optional.ofNullable(settings.followed()).map(source -> new FollowLoop(source, observer, control));
         newKeyWatch = new NewKeyWatch(newKeys, control, vertx);
         bulkDeletes = new BulkDeleteLoop(
                 settings.self(),

@@ -1,6 +1,5 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.follow.AutomaticEvictions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.ContextToken;
@@ -13,6 +12,7 @@ import dev.gramme.runtime.beans.TransactionCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.doctor.NodeFacts;
 import dev.gramme.runtime.doctor.NodeProblem;
+import dev.gramme.runtime.follow.AutomaticEvictions;
 import dev.gramme.runtime.follow.FollowLoop;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -94,7 +94,9 @@ final class RunningNode {
 
     /** Begins the automatic ring changes, for evictions and for {@code --follow}; {@code audit} gets each change. */
     void startFollowing(Consumer<FollowedChange> audit) {
- parts.control.watchEvictions(() -> parts.observer.observeStorage(parts.storageWatch.space().freeBytes()), new AutomaticEvictions(parts.control, audit)::change);
+        parts.control.watchEvictions(
+                () -> parts.observer.observeStorage(parts.storageWatch.space().freeBytes()),
+                new AutomaticEvictions(parts.control, audit)::change);
         parts.following.ifPresent(
                 loop -> loop.start(audit, parts.environment.stopOnFailureOf("reading the size of the cluster")));
     }

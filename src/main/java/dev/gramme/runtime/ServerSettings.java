@@ -66,7 +66,8 @@ record ServerSettings(
         InitialMembership initialMembership,
         AnnouncedSettings announced,
         @Nullable SizeSource followed,
-        int followedReplicas, Duration evictAfter,
+        int followedReplicas,
+        Duration evictAfter,
         int partitions,
         int replicas,
         boolean capsQuorums,
@@ -114,7 +115,8 @@ record ServerSettings(
                     config.get(Settings.FOLLOW)
                             .map(source -> SizeSource.of(source, self, System.getenv()))
                             .orElse(null),
-                    config.get(Settings.FOLLOW_REPLICAS).orElse(0), config.get(Settings.EVICT_AFTER),
+                    config.get(Settings.FOLLOW_REPLICAS).orElse(0),
+                    config.get(Settings.EVICT_AFTER),
                     config.get(Settings.PARTITIONS),
                     config.get(Settings.REPLICAS),
                     config.get(Settings.CAP_QUORUMS),

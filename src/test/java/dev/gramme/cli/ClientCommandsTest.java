@@ -308,7 +308,8 @@ class ClientCommandsTest {
                         0,
                         List.of(),
                         List.of(members),
-                        List.of(), null)),
+                        List.of(),
+                        null)),
                 StandardCharsets.UTF_8));
     }
 

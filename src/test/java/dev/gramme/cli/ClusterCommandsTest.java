@@ -97,21 +97,23 @@ class ClusterCommandsTest {
         assertThat(cluster("leave", "n2").status()).isZero();
         assertThat(cluster("replace", "n3", "n5").status()).isZero();
         assertThat(cluster("remove", "--force", "n3").status()).isZero();
- assertThat(cluster("evict", "n4").status()).isZero();
+        assertThat(cluster("evict", "n4").status()).isZero();
         assertThat(cluster("weight", "n1", "200").status()).isZero();
         assertThat(node.uris())
                 .containsExactly(
                         "POST /v1/cluster/leave",
                         "POST /v1/cluster/leave",
                         "POST /v1/cluster/replace",
-                        "POST /v1/cluster/remove", "POST /v1/cluster/evict",
+                        "POST /v1/cluster/remove",
+                        "POST /v1/cluster/evict",
                         "POST /v1/cluster/weight");
         assertThat(node.asked.stream().map(FakeNode.Asked::body))
                 .containsExactly(
                         "{}",
                         "{\"node\":\"n2\"}",
                         "{\"old\":\"n3\",\"new\":\"n5\"}",
-                        "{\"node\":\"n3\",\"force\":true}", "{\"node\":\"n4\"}",
+                        "{\"node\":\"n3\",\"force\":true}",
+                        "{\"node\":\"n4\"}",
                         "{\"node\":\"n1\",\"weight\":200}");
     }
 

@@ -192,7 +192,7 @@ class ProbesTest {
             "/v1/cluster/leave post",
             "/v1/cluster/replace post",
             "/v1/cluster/remove post",
- "/v1/cluster/evict post",
+            "/v1/cluster/evict post",
             "/v1/cluster/weight post",
             "/v1/cluster/zone post",
             "/v1/cluster/replicas post",

@@ -97,7 +97,7 @@ final class EffectRunner {
             case ControlEffect.Followed followed ->
                 cluster.statefulSet().orElseThrow().decided(node, process, followed.decision());
             case ControlEffect.ChangeRing change -> process.administer(change.command(), process::note);
- case ControlEffect.Stop stop -> stop(stop);
+            case ControlEffect.Stop stop -> stop(stop);
         }
     }
 

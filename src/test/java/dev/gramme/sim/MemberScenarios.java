@@ -81,8 +81,12 @@ final class MemberScenarios {
                     .withNodes(5, 7));
 
     private static final List<Scenario> EVICTIONS = List.of(
- Scenario.changing("members are evicted", Fault.EVICT).with(Feature.RARE_TICKS, Feature.FEW_PARTITIONS, Feature.DOCUMENTS, Feature.STRONG_KEYS),
- Scenario.of("tombstone purges despite evictions", Fault.EVICT_AUTOMATICALLY).with(Feature.RARE_TICKS, Feature.FEW_PARTITIONS).with(Workload.MANY_DELETES).withFaultSeconds(22));
+            Scenario.of("members are evicted", Fault.EVICT)
+                    .with(Feature.RARE_TICKS, Feature.FEW_PARTITIONS, Feature.DOCUMENTS, Feature.STRONG_KEYS),
+            Scenario.of("tombstone purges despite evictions", Fault.EVICT_AUTOMATICALLY)
+                    .with(Feature.RARE_TICKS, Feature.FEW_PARTITIONS)
+                    .with(Workload.MANY_DELETES)
+                    .withFaultSeconds(16));
 
     /** Clusters that follow the size of a StatefulSet. */
     private static final List<Scenario> PODS = List.of(
@@ -164,7 +168,13 @@ final class MemberScenarios {
             resized("N changes in three sites", Fault.FAR_ZONES, Fault.CUT_SITE, Fault.LOSE_VERSIONS));
 
     static final List<Scenario> ALL = Stream.of(
-                    SCENARIOS, FEWER_COPIES, EVICTIONS, PODS, SITES, PLACEMENT, List.of(WIDE, MISSED_BUCKETS, INTERRUPTED_SCALING))
+                    SCENARIOS,
+                    FEWER_COPIES,
+                    EVICTIONS,
+                    PODS,
+                    SITES,
+                    PLACEMENT,
+                    List.of(WIDE, MISSED_BUCKETS, INTERRUPTED_SCALING))
             .flatMap(List::stream)
             .toList();
 

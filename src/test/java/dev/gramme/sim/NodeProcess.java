@@ -1,6 +1,5 @@
 package dev.gramme.sim;
 
-import dev.gramme.sim.faults.Evictions;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.GetCommand;
@@ -63,6 +62,7 @@ import dev.gramme.sim.disk.SimHints;
 import dev.gramme.sim.disk.SimOutboxStore;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.BusySpells;
+import dev.gramme.sim.faults.Evictions;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import dev.gramme.sim.history.Bucket;
 import java.util.ArrayList;
@@ -191,10 +191,10 @@ public final class NodeProcess {
         selfChanged();
         resolveSeeds();
         streams.begin();
- if (cluster.scenario().hasEvictions()) {
- control.evict(Evictions.timings(cluster.scenario()));
- Evictions.observe(node, this);
- }
+        if (cluster.scenario().hasEvictions()) {
+            control.evict(Evictions.timings(cluster.scenario()));
+            Evictions.observe(node, this);
+        }
         cluster.statefulSet().ifPresent(set -> {
             control.follow(SimStatefulSet.TIMINGS, set.wantedReplicas());
             set.started(node, this);

@@ -58,7 +58,7 @@ public enum RareCase {
     /** Members returned after their removal from the ring. */
     REMOVED_MEMBERS_RETURNED,
     /** A member returned after its eviction had completed. */
- EVICTED_MEMBER_RETURNED,
+    EVICTED_MEMBER_RETURNED,
     /** A node gained a partition whose owners were all removed by force. */
     ALL_OWNERS_REMOVED,
     /** A node restarted with a newer version than others. */

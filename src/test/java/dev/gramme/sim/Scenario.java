@@ -96,10 +96,10 @@ public record Scenario(
     }
 
     public boolean hasEvictions() {
- return has(Fault.EVICT) || has(Fault.EVICT_AUTOMATICALLY);
- }
+        return has(Fault.EVICT) || has(Fault.EVICT_AUTOMATICALLY);
+    }
 
- boolean hasPods() {
+    boolean hasPods() {
         return Fault.OF_PODS.stream().anyMatch(faults::contains);
     }
 

@@ -139,7 +139,7 @@ public final class Swarm {
             case FOREIGN_VOLUMES ->
                 nodes >= 3 && !scenario.hasPods() && Collections.disjoint(scenario.faults(), EMPTY_DIRECTORIES);
             case EVICT, EVICT_AUTOMATICALLY -> scenario.replicas() >= Eviction.MIN_REPLICAS;
- case RETURN_AFTER_REMOVAL, ABSENCES_IN_TURN, CUT_OFF_OWNERS -> nodes > scenario.replicas();
+            case RETURN_AFTER_REMOVAL, ABSENCES_IN_TURN, CUT_OFF_OWNERS -> nodes > scenario.replicas();
             default -> true;
         };
     }
@@ -157,7 +157,7 @@ public final class Swarm {
     static int secondsFor(Fault fault) {
         return switch (fault) {
             case LONG_PAUSE, RETURN_AFTER_REMOVAL -> 26;
-            case RESTORE_DISK_IMAGE, EVICT, EVICT_AUTOMATICALLY -> 18;
+            case RESTORE_DISK_IMAGE -> 18;
             default -> 12;
         };
     }

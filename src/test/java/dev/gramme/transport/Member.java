@@ -164,7 +164,7 @@ final class Member implements AutoCloseable {
             case ControlEffect.SaveMarks ignored -> {}
             case ControlEffect.SettleActor ignored -> {}
             case ControlEffect.Followed ignored -> {}
-case ControlEffect.ChangeRing change -> throw new AssertionError(change);
+            case ControlEffect.ChangeRing change -> throw new AssertionError(change);
             case ControlEffect.Stop stop -> stopped = stop.reason();
             case ControlEffect.Administered done -> answers.add(done.answer());
             case ControlEffect.PublishBuckets ignored -> {}

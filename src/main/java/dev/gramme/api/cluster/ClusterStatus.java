@@ -48,7 +48,7 @@ public record ClusterStatus(
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         List<Site> sites,
 
- @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvictedMember eviction) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvictedMember eviction) {
     public ClusterStatus {
         sites = sites == null ? List.of() : sites;
     }

@@ -2,6 +2,7 @@ package dev.gramme.api.cluster;
 
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
+
 /** A member that is evicted, or is due to be. Tombstones are not purged until it is back in the ring, or removed. */
 @RegisterForReflection
 @Schema

@@ -34,10 +34,10 @@ public sealed interface RingRequest {
             @Schema(description = "Must be true.") boolean force) implements RingRequest {}
 
     @RegisterForReflection
- @Schema(name = "EvictRequest")
- record Evict(String node) implements RingRequest {}
+    @Schema(name = "EvictRequest")
+    record Evict(String node) implements RingRequest {}
 
- @RegisterForReflection
+    @RegisterForReflection
     @Schema(name = "WeightRequest")
     record Weight(
             String node,

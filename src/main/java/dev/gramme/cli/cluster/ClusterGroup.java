@@ -12,13 +12,14 @@ import picocli.CommandLine.HelpCommand;
         mixinStandardHelpOptions = true,
         description = {
             "Add, remove and replace nodes, and change their zones or N, while the cluster serves clients.",
-            "First stage the changes one by one (join, leave, evict, replace, remove, weight, zone, replicas), then" + " check their combined effect (plan), and start them together (commit).",
+            "First stage the changes one by one (join, leave, evict, replace, remove, weight, zone, replicas), then"
+                    + " check their combined effect (plan), and start them together (commit).",
             "You can send these commands to any node, except for join, which must be sent to the new node."
         },
         subcommands = {
             JoinCommand.class,
             StagingCommand.Leave.class,
- StagingCommand.Evict.class,
+            StagingCommand.Evict.class,
             StagingCommand.Replace.class,
             StagingCommand.Remove.class,
             StagingCommand.Weight.class,

@@ -34,7 +34,9 @@ abstract class StagingCommand extends ClientCommand {
         }
     }
 
-    @Command(name = "evict", description = {
+    @Command(
+            name = "evict",
+            description = {
                 "Stage the eviction of an absent node, which may return.",
                 "The other members restore its copies, and nothing that it holds is lost. Tombstones are not purged"
                         + " until it has rejoined or is removed. Prints the resulting plan. Nothing changes until it is committed."

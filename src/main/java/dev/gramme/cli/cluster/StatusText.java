@@ -1,7 +1,7 @@
 package dev.gramme.cli.cluster;
 
-import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.PurgeSums;
 import dev.gramme.api.cluster.RingChange;
@@ -29,10 +29,10 @@ final class StatusText {
             text.append("cluster id " + status.clusterId() + "\n");
         }
         text.append(incomplete(status));
- if (status.eviction() instanceof EvictedMember evicted) {
- text.append(evicted.summary() + "; purges of tombstones wait until it is back in the ring, or removed\n");
- text.append(evicted.waitingFor().isEmpty() ? "" : "  waiting: " + evicted.waitingFor() + "\n");
- }
+        if (status.eviction() instanceof EvictedMember evicted) {
+            text.append(evicted.summary() + "; purges of tombstones wait until it is back in the ring, or removed\n");
+            text.append(evicted.waitingFor().isEmpty() ? "" : "  waiting: " + evicted.waitingFor() + "\n");
+        }
         text.append(waitingPurges(status.collection()));
         if (status.changesLagMillis() > 0) {
             text.append("streams of changes lag by " + status.changesLagMillis() + " ms at " + status.seenBy() + "\n");
@@ -112,7 +112,8 @@ final class StatusText {
         for (Member member : status.members()) {
             long heard = member.lastHeardMillis();
             table.row(
-                    member.id(), member.id().equals(status.ring().evicted()) ? member.liveness() + ", evicted" : state(member),
+                    member.id(),
+                    member.id().equals(status.ring().evicted()) ? member.liveness() + ", evicted" : state(member),
                     member.http(),
                     member.bridge(),
                     member.zone(),

@@ -112,7 +112,7 @@ public final class Routes {
         declare("/v1/cluster/leave", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/replace", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/remove", Map.of("POST", Need.ADMIN));
- declare("/v1/cluster/evict", Map.of("POST", Need.ADMIN));
+        declare("/v1/cluster/evict", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/weight", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/zone", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/replicas", Map.of("POST", Need.ADMIN));

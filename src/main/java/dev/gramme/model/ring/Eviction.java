@@ -1,8 +1,9 @@
 package dev.gramme.model.ring;
 
 import java.util.BitSet;
-import java.util.stream.IntStream;
 import java.util.Objects;
+import java.util.stream.IntStream;
+
 /**
  * A member that was taken out of the ring while it was absent, and may still hold the only copy of a write. Every later
  * ring carries this record, until the member has rejoined or an operator has removed it by force.

@@ -1,17 +1,17 @@
 package dev.gramme.model.ring;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hash ring as a table: for each of the Q partitions, its N owners in order of preference (DeCandia et al. 2007,
@@ -45,7 +45,12 @@ public final class Ring {
         this(version, replicas, members, owners, null);
     }
 
-    private Ring(long version, int replicas, SortedMap<NodeId, RingMember> members, List<List<NodeId>> owners, @Nullable Eviction eviction) {
+    private Ring(
+            long version,
+            int replicas,
+            SortedMap<NodeId, RingMember> members,
+            List<List<NodeId>> owners,
+            @Nullable Eviction eviction) {
         this.eviction = eviction;
         this.version = version;
         this.replicas = replicas;
@@ -238,7 +243,8 @@ public final class Ring {
                 && hash == ring.hash
                 && version == ring.version
                 && replicas == ring.replicas
-                && members.equals(ring.members) && Objects.equals(eviction, ring.eviction)
+                && members.equals(ring.members)
+                && Objects.equals(eviction, ring.eviction)
                 && owners.equals(ring.owners);
     }
 

@@ -269,8 +269,9 @@ final class PartitionRebuild {
         return rebuild != null
                 && rebuild.isFor(incompletePartitions.lossOf(partition), view.topology())
                 && view.topology().settled().owners(partition).stream()
-                        .filter(owner -> view.serves(owner) || view.topology().latest().isEvicted(owner))
- .allMatch(owner -> owner.equals(self) || rebuild.comparedWith.contains(owner));
+                        .filter(owner ->
+                                view.serves(owner) || view.topology().latest().isEvicted(owner))
+                        .allMatch(owner -> owner.equals(self) || rebuild.comparedWith.contains(owner));
     }
 
     /**

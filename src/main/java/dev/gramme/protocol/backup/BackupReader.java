@@ -179,8 +179,9 @@ public final class BackupReader {
 
     private BackupReply answer(int partition, BackupPage page, PurgeFence fence, EventContext context) {
         ClusterView view = context.cluster().view();
-        boolean onlyMembersHoldData =
-                view.topology().target() == null && view.topology().evicted() == null && !purge.mayNonMembersKeepHints(partition, view);
+        boolean onlyMembersHoldData = view.topology().target() == null
+                && view.topology().evicted() == null
+                && !purge.mayNonMembersKeepHints(partition, view);
         PurgeFence dated =
                 onlyMembersHoldData ? PurgeFence.ofBackup(context.now().confirmedMillis()) : PurgeFence.NONE;
         PurgeFence purgedFence = context.cluster().purgeFences().purgedFence(partition);

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.catalogue;
 
-import java.util.stream.Stream;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.RequestOptions;
@@ -13,6 +12,7 @@ import dev.gramme.protocol.codec.Formats;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Decides whether a bucket may become strong, or begin a stream, although some members do not hear of it. They may be
@@ -26,9 +26,10 @@ import java.util.stream.IntStream;
  */
 public record AbsentMembers(List<NodeId> ids, ClusterView view) {
     public AbsentMembers {
-        ids = Stream.concat(ids.stream(), Stream.ofNullable(view.topology().evicted())).distinct().toList();
+        ids = Stream.concat(ids.stream(), Stream.ofNullable(view.topology().evicted()))
+                .distinct()
+                .toList();
     }
-
 
     /** @param before the bucket as the absent members know it */
     public Optional<Objection> objectionToStrong(BucketProperties before) {

@@ -187,11 +187,13 @@ public final class GossipCodec {
     }
 
     static void writeEvictionQuestion(ByteWriter out, Message.EvictionQuestion m) {
-        FieldCodec.writeNode(out.int64(m.round()).varint(m.ringVersion()), m.member()).text(m.obstacle());
+        FieldCodec.writeNode(out.int64(m.round()).varint(m.ringVersion()), m.member())
+                .text(m.obstacle());
     }
 
     static Message.EvictionQuestion readEvictionQuestion(ByteReader in) {
-        return new Message.EvictionQuestion(in.int64("a round"), in.varint("version of a ring"), FieldCodec.readNode(in), in.text("an obstacle"));
+        return new Message.EvictionQuestion(
+                in.int64("a round"), in.varint("version of a ring"), FieldCodec.readNode(in), in.text("an obstacle"));
     }
 
     static void writeEvictionAnswer(ByteWriter out, Message.EvictionAnswer m) {
@@ -199,7 +201,10 @@ public final class GossipCodec {
     }
 
     static Message.EvictionAnswer readEvictionAnswer(ByteReader in) {
-        return new Message.EvictionAnswer(in.int64("a round"), FieldCodec.readConstant(in, "consent", Message.EvictionAnswer.Consent.values()), in.int64("free bytes"));
+        return new Message.EvictionAnswer(
+                in.int64("a round"),
+                FieldCodec.readConstant(in, "consent", Message.EvictionAnswer.Consent.values()),
+                in.int64("free bytes"));
     }
 
     private static void writeProvenance(ByteWriter out, Provenance m) {

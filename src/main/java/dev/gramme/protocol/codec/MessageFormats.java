@@ -284,7 +284,9 @@ final class MessageFormats {
         return max(
                 accessKeys == null ? FIRST : AccessKeyCodec.formatOf(accessKeys),
                 buckets == null ? FIRST : ofBuckets(buckets),
-                ring != null && RingSnapshotCodec.hasEviction(ring) ? Formats.EVICTIONS : when(ring != null && RingSnapshotCodec.changesPlacement(ring), Formats.PLACEMENT),
+                ring != null && RingSnapshotCodec.hasEviction(ring)
+                        ? Formats.EVICTIONS
+                        : when(ring != null && RingSnapshotCodec.changesPlacement(ring), Formats.PLACEMENT),
                 sync.provenance() != null ? Formats.CLUSTER_IDS : when(sync.lineage() != 0, Formats.LINEAGES));
     }
 

@@ -151,8 +151,10 @@ final class MessageTypes {
         row(60, Message.PodPoll.class, Formats.FOLLOWING, MEMBERS)
                 .codec(PodCodec::write, PodCodec::read)
                 .withLaterFormats(PodCodec::formatOf),
-        row(125, Message.EvictionQuestion.class, Formats.EVICTIONS, MEMBERS).codec(GossipCodec::writeEvictionQuestion, GossipCodec::readEvictionQuestion),
-        row(126, Message.EvictionAnswer.class, Formats.EVICTIONS, MEMBERS).codec(GossipCodec::writeEvictionAnswer, GossipCodec::readEvictionAnswer),
+        row(125, Message.EvictionQuestion.class, Formats.EVICTIONS, MEMBERS)
+                .codec(GossipCodec::writeEvictionQuestion, GossipCodec::readEvictionQuestion),
+        row(126, Message.EvictionAnswer.class, Formats.EVICTIONS, MEMBERS)
+                .codec(GossipCodec::writeEvictionAnswer, GossipCodec::readEvictionAnswer),
         row(64, Message.ClockRequest.class, Formats.CLOCKS, MEMBERS)
                 .codec(ClockCodec::writeRequest, ClockCodec::readRequest),
         row(65, Message.ClockReply.class, Formats.CLOCKS, MEMBERS).codec(ClockCodec::writeReply, ClockCodec::readReply),

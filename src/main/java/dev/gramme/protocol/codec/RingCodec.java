@@ -1,14 +1,14 @@
 package dev.gramme.protocol.codec;
 
-import java.util.BitSet;
-import dev.gramme.model.version.Bytes;
-import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.version.Bytes;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -97,7 +97,7 @@ final class RingCodec {
         for (int i = 0; i < size; i++) {
             NodeId id = FieldCodec.readNodeAfter(in, i == 0 ? null : ids.get(i - 1));
             ids.add(id);
- members.put(id, readMember(in, id));
+            members.put(id, readMember(in, id));
         }
         return members;
     }
@@ -116,7 +116,11 @@ final class RingCodec {
     }
 
     static void writeEviction(ByteWriter out, Ring ring) {
-        out.optional(ring.eviction(), eviction -> writeMember(out, eviction.member()).bytes(Bytes.of(eviction.partitions().toByteArray())).flag(eviction.isAutomatic()));
+        out.optional(
+                ring.eviction(),
+                eviction -> writeMember(out, eviction.member())
+                        .bytes(Bytes.of(eviction.partitions().toByteArray()))
+                        .flag(eviction.isAutomatic()));
     }
 
     static Ring readEviction(ByteReader in, Ring ring) {
@@ -126,7 +130,9 @@ final class RingCodec {
         RingMember member = readMember(in, FieldCodec.readNode(in));
         Bytes bits = in.bytes("partitions of an evicted member");
         BitSet partitions = BitSet.valueOf(bits.array());
-        if (ring.lists(member.id()) || partitions.length() > ring.partitions() || partitions.toByteArray().length != bits.size()) {
+        if (ring.lists(member.id())
+                || partitions.length() > ring.partitions()
+                || partitions.toByteArray().length != bits.size()) {
             throw in.malformed("an eviction of " + member.id() + " that does not fit " + ring);
         }
         return ring.withEviction(new Eviction(member, partitions, in.flag("an automatic eviction")));

@@ -97,7 +97,9 @@ public final class RingSnapshotCodec {
     /** Whether an eviction is staged, proposed or in force, so that the table needs {@link Formats#EVICTIONS}. */
     public static boolean hasEviction(RingSnapshot table) {
         return table.settled().eviction() != null
-                || (table.proposal() instanceof Proposal proposal && proposal.target() instanceof Ring target && target.eviction() != null)
+                || (table.proposal() instanceof Proposal proposal
+                        && proposal.target() instanceof Ring target
+                        && target.eviction() != null)
                 || table.staged().stream().anyMatch(change -> change.kind() == StagedChange.Kind.EVICT);
     }
 
@@ -114,7 +116,12 @@ public final class RingSnapshotCodec {
         Ring settled = RingCodec.readEviction(in, table.settled());
         Proposal proposal = table.proposal();
         if (proposal != null && proposal.target() instanceof Ring target) {
-            proposal = new Proposal(proposal.number(), proposal.proposer(), proposal.base(), RingCodec.readEviction(in, target), proposal.excluded());
+            proposal = new Proposal(
+                    proposal.number(),
+                    proposal.proposer(),
+                    proposal.base(),
+                    RingCodec.readEviction(in, target),
+                    proposal.excluded());
         }
         return new RingSnapshot(settled, proposal, table.staged());
     }

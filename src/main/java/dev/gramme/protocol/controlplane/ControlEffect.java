@@ -1,11 +1,11 @@
 package dev.gramme.protocol.controlplane;
 
-import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.protocol.controlplane.follow.FollowDecision;

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.controlplane;
 
-import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
@@ -8,6 +7,7 @@ import dev.gramme.model.text.Objection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.admin.ClusterJoin;
 import dev.gramme.protocol.controlplane.admin.KeyAgreement;
+import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.controlplane.identity.ClusterIdAgreement;
 import dev.gramme.protocol.controlplane.identity.MemberAdmission;
 import dev.gramme.protocol.membership.CompatibilityCheck;
@@ -151,7 +151,11 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     KnownCluster cluster() {
-        return new KnownCluster(ring.topology(), swim.records(), members(ring.topology()).livenessOfAll(), settings.timings().zoneRoundTripMillis() > 0);
+        return new KnownCluster(
+                ring.topology(),
+                swim.records(),
+                members(ring.topology()).livenessOfAll(),
+                settings.timings().zoneRoundTripMillis() > 0);
     }
 
     /** Must be called first for each event. */

@@ -1,9 +1,5 @@
 package dev.gramme.protocol.controlplane;
 
-import java.time.Duration;
-import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
-import dev.gramme.protocol.controlplane.eviction.Evictor;
-import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.bucket.BucketProperties;
@@ -23,7 +19,10 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterJoin;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.KeyAgreement;
+import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
+import dev.gramme.protocol.controlplane.eviction.Evictor;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
+import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
@@ -33,6 +32,7 @@ import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.StagedChange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -80,7 +80,7 @@ public final class ControlPlane {
     private final ViewPublisher publisher;
     private @Nullable ControlMessageHandler controlMessageHandler;
     private Evictor evictor;
- private boolean hasStarted;
+    private boolean hasStarted;
     private boolean stopping;
     /** The value of {@link #changes} when the ring was last given the members' descriptors. */
     private long memberChangesSeenByRing = -1;
@@ -110,7 +110,7 @@ public final class ControlPlane {
         this.self = new LocalMemberDescriptor(settings);
         this.clusterJoin = new ClusterJoin(settings.self(), ring);
         this.sizeFollowing = new SizeFollowing(settings, ring);
- this.evictor = new Evictor(settings.self(), settings.bootId(), EvictionTimings.of(Duration.ZERO));
+        this.evictor = new Evictor(settings.self(), settings.bootId(), EvictionTimings.of(Duration.ZERO));
         this.clocks = new ClockWatch(
                 settings.self(),
                 settings.bootId(),
@@ -169,8 +169,9 @@ public final class ControlPlane {
             case ControlEvent.Received(NodeId from, Message.Clock clock) ->
                 clocks.receive(from, clock, machine, messages::send);
             case ControlEvent.StorageObserved own -> evictor.observed(own, messages.cluster(), now.nanos(), effects);
- case ControlEvent.Received(NodeId from, Message.EvictionPoll poll) -> evictor.received(from, poll, messages.cluster(), now.nanos(), effects);
- case ControlEvent.PodObserved pod ->
+            case ControlEvent.Received(NodeId from, Message.EvictionPoll poll) ->
+                evictor.received(from, poll, messages.cluster(), now.nanos(), effects);
+            case ControlEvent.PodObserved pod ->
                 effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
             case ControlEvent.Received(NodeId from, Message.PodPoll poll) ->
                 effects.addAll(sizeFollowing.received(from, poll, messages, now));
@@ -259,7 +260,8 @@ public final class ControlPlane {
         ControlMessageHandler messages = messages(now);
 
         KnownCluster cluster = messages.cluster();
- RingStatus status = ring.status(cluster.records(), cluster.liveness(), now).withEviction(evictor.status(cluster));
+        RingStatus status =
+                ring.status(cluster.records(), cluster.liveness(), now).withEviction(evictor.status(cluster));
         return messages.members(status.topology())
                 .snapshot(
                         messages.memberWarnings(),
@@ -310,7 +312,7 @@ public final class ControlPlane {
             SortedMap<NodeId, MemberDescriptor> records =
                     new TreeMap<>(messages.swim().records());
             ClusterCommandOutcome answer = ring.administer(command, records, liveness(messages));
- evictor.administered(command, answer);
+            evictor.administered(command, answer);
             effects.add(new ControlEffect.Administered(asked.request(), answer));
         }
     }

@@ -165,9 +165,10 @@ public final class MemberStatusEvaluator {
         if (latest != null) {
             return latest;
         }
-        if (topology.settled().eviction() instanceof Eviction eviction && eviction.member().id().equals(id)) {
- return eviction.member();
- }
- return settled != null ? settled : new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
+        if (topology.settled().eviction() instanceof Eviction eviction
+                && eviction.member().id().equals(id)) {
+            return eviction.member();
+        }
+        return settled != null ? settled : new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
     }
 }

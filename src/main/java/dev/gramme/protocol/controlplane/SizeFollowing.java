@@ -5,7 +5,6 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.follow.FollowDecision;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
-import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.controlplane.follow.PodObservation;
 import dev.gramme.protocol.controlplane.follow.RingStep;
 import dev.gramme.protocol.controlplane.follow.SizeFollower;
@@ -78,8 +77,6 @@ final class SizeFollowing implements SizeFollower.Out {
     private boolean hasRing() {
         return ring.topology().settled().version() > 0;
     }
-
-    
 
     private List<ControlEffect> takeEffects() {
         List<ControlEffect> taken = List.copyOf(effects);

@@ -45,7 +45,8 @@ public final class Admission {
      *
      * @param needed R
      */
-    public static GetOutcome.@Nullable Failed refusal(int needed, Quorum quorum, int partition, EventContext event, CoordinatorContext context) {
+    public static GetOutcome.@Nullable Failed refusal(
+            int needed, Quorum quorum, int partition, EventContext event, CoordinatorContext context) {
         int replicas = event.cluster().view().ring().replicas();
         if (context.operations().isFull()) {
             event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
@@ -157,8 +158,12 @@ public final class Admission {
         }
         ClusterView view = event.cluster().view();
         if (view.topology().evicted() != null) {
-            int w = QuorumRules.ofPut(request.write().options(), event.cluster().bucket(request.key().bucket()), view.topology().latest());
-            if (QuorumRules.neededEvictedOwner(w, request.quorum(), view, request.partition()) instanceof NodeId owner) {
+            int w = QuorumRules.ofPut(
+                    request.write().options(),
+                    event.cluster().bucket(request.key().bucket()),
+                    view.topology().latest());
+            if (QuorumRules.neededEvictedOwner(w, request.quorum(), view, request.partition())
+                    instanceof NodeId owner) {
                 return failed(Failure.UNAVAILABLE, evicted("w", w, owner));
             }
         }
@@ -197,7 +202,8 @@ public final class Admission {
     }
 
     private static String evicted(String quorum, int needed, NodeId owner) {
-        return "a strict " + quorum + "=" + needed + " needs all owners, including the evicted " + owner + ": use a majority, or wait until " + owner + " has rejoined or is removed";
+        return "a strict " + quorum + "=" + needed + " needs all owners, including the evicted " + owner
+                + ": use a majority, or wait until " + owner + " has rejoined or is removed";
     }
 
     private static String tooFew(String quorum, int needed, int reachable, Quorum kind) {

@@ -1,13 +1,13 @@
 package dev.gramme.protocol.coordinator;
 
-import dev.gramme.model.ring.NodeId;
-import org.jspecify.annotations.Nullable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Works out the R or W of a request (DeCandia et al. 2007, 4.5): the request's own choice, or else the bucket's. In

@@ -68,7 +68,8 @@ public final class CompatibilityCheck {
     public static Optional<Objection> objectionToReplicas(
             int theirs, MemberDescriptor sender, RingSnapshot mine, boolean isListed) {
         if (sender.wireFormat() < Formats.EVICTIONS && RingSnapshotCodec.hasEviction(mine)) {
-            return Objection.of("its version (" + sender.program() + ") does not support the eviction that is staged or in force. Upgrade that node");
+            return Objection.of("its version (" + sender.program()
+                    + ") does not support the eviction that is staged or in force. Upgrade that node");
         }
         boolean isOlder = sender.wireFormat() < Formats.PLACEMENT;
         if (isOlder && RingSnapshotCodec.changesPlacement(mine)) {

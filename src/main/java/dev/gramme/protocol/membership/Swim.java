@@ -373,7 +373,7 @@ public final class Swim {
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
-case Message.EvictionPoll ignored -> {}
+            case Message.EvictionPoll ignored -> {}
             case Message.LastWords ignored -> {}
         }
     }
@@ -395,7 +395,7 @@ case Message.EvictionPoll ignored -> {}
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
-case Message.EvictionPoll ignored -> {}
+            case Message.EvictionPoll ignored -> {}
             case Message.LastWords ignored -> {}
         }
     }

@@ -119,7 +119,14 @@ public sealed interface Message
 
     record EvictionAnswer(long round, Consent consent, long freeBytes) implements EvictionPoll {
         /** The order of the constants is part of the wire format. */
-        public enum Consent { GIVEN, OTHER_RING, NO_SETTING, TOO_EARLY, INCOMPLETE, NOT_EMPTY }
+        public enum Consent {
+            GIVEN,
+            OTHER_RING,
+            NO_SETTING,
+            TOO_EARLY,
+            INCOMPLETE,
+            NOT_EMPTY
+        }
     }
 
     /** The error that stops the sender, or keeps it from starting. It is only shown to operators. */

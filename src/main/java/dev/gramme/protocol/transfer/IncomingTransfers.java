@@ -162,7 +162,10 @@ public final class IncomingTransfers {
                 event.out().partitionReceived(id, partition, 0, 0);
             } else {
                 SourceSelection selection = new SourceSelection(
-                        sources, topology.otherSources(partition, self), topology.remainingOwners(partition, self), topology.evictsOwnerOf(partition));
+                        sources,
+                        topology.otherSources(partition, self),
+                        topology.remainingOwners(partition, self),
+                        topology.evictsOwnerOf(partition));
                 PartitionTransfer transfer =
                         new PartitionTransfer(self, partition, id, selection, heldBefore.get(partition), transferStore);
                 active.put(partition, transfer);

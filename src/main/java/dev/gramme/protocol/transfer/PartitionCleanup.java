@@ -93,7 +93,8 @@ public final class PartitionCleanup {
             boolean isOwned = next.settled().owns(self, p);
             boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
             // An evicted member may have missed the end of the change that filled the partition.
- filledByOwners.set(p, !isOwned && !next.latest().isEvicted(self) && (filledByOwners.get(p) || isGainedEmpty));
+            filledByOwners.set(
+                    p, !isOwned && !next.latest().isEvicted(self) && (filledByOwners.get(p) || isGainedEmpty));
             boolean mayHaveLoneWrites =
                     hasRejoined && (isStart || next.gains(self, p)) && !filledByOwners.get(p) && transferStore.holds(p);
             notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || mayHaveLoneWrites));

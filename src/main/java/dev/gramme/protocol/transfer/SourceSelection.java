@@ -28,7 +28,7 @@ final class SourceSelection {
     private final List<NodeId> firstSources;
     private final List<NodeId> otherOwners;
     private final List<NodeId> remainingOwners;
- private final boolean isOwnerEvicted;
+    private final boolean isOwnerEvicted;
 
     private List<NodeId> sources;
 
@@ -45,8 +45,9 @@ final class SourceSelection {
      * @param remainingOwners all owners that can be asked
      * @param isOwnerEvicted whether a further owner may hold what an incomplete source lacks. The transfer then waits
      */
-    SourceSelection(List<NodeId> sources, List<NodeId> otherOwners, List<NodeId> remainingOwners, boolean isOwnerEvicted) {
- this.isOwnerEvicted = isOwnerEvicted;
+    SourceSelection(
+            List<NodeId> sources, List<NodeId> otherOwners, List<NodeId> remainingOwners, boolean isOwnerEvicted) {
+        this.isOwnerEvicted = isOwnerEvicted;
         this.firstSources = sources;
         this.sources = sources;
         this.otherOwners = otherOwners;

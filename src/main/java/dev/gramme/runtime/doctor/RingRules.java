@@ -1,7 +1,7 @@
 package dev.gramme.runtime.doctor;
 
-import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.RingChange;
 import dev.gramme.api.cluster.RingHead;
@@ -78,7 +78,11 @@ final class RingRules {
                     blockers,
                     "The ring change can't finish without " + Findings.names(blockers),
                     evidence.absentMembers().stream().allMatch(Whereabouts::isDown)
-                            ? "Start each of these nodes, or run `gramme cluster remove --force` if one is permanently lost." + (blockers.size() == 1 && evidence.status().eviction() == null ? " To go on without losing its data, run `gramme cluster evict " + blockers.getFirst() + "`." : "")
+                            ? "Start each of these nodes, or run `gramme cluster remove --force` if one is permanently lost."
+                                    + (blockers.size() == 1 && evidence.status().eviction() == null
+                                            ? " To go on without losing its data, run `gramme cluster evict "
+                                                    + blockers.getFirst() + "`."
+                                            : "")
                             : "It continues when they are back. The findings above say why they are away.");
         }
     }
@@ -86,7 +90,11 @@ final class RingRules {
     static void eviction(Evidence evidence, Findings findings) {
         if (evidence.status().eviction() instanceof EvictedMember evicted) {
             String waiting = evicted.waitingFor().isEmpty() ? "" : Findings.sentence(evicted.waitingFor()) + " ";
-            findings.add(evicted.node(), evicted.summary(), waiting + "Purges of tombstones wait until " + evicted.node() + " is back in the ring, or removed.");
+            findings.add(
+                    evicted.node(),
+                    evicted.summary(),
+                    waiting + "Purges of tombstones wait until " + evicted.node()
+                            + " is back in the ring, or removed.");
         }
     }
 
@@ -99,7 +107,8 @@ final class RingRules {
             return;
         }
         for (Member member : status.members()) {
-            if (!member.inRing() && !member.id().equals(status.ring().evicted())
+            if (!member.inRing()
+                    && !member.id().equals(status.ring().evicted())
                     && member.liveness().equals("up")
                     && !member.standing().equals("leaving-for-restart")) {
                 String ifLeft = member.storedBytes() == 0

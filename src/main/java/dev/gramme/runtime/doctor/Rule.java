@@ -40,7 +40,7 @@ public enum Rule {
     MEMBER_NOT_RESPONDING(Level.WARNING, AbsenceRules::notResponding),
     DUPLICATE_ID(Level.WARNING, new ReportedProblems("A second node uses the id of a member")),
     MEMBER_EVICTED(Level.WARNING, RingRules::eviction),
- UNDER_REPLICATED(Level.WARNING, RingRules::tooFewMembers),
+    UNDER_REPLICATED(Level.WARNING, RingRules::tooFewMembers),
     SINGLE_COPIES(Level.WARNING, RingRules::singleCopies),
     MISSING_ZONE(Level.WARNING, RingRules::missingZones),
     STRAY_WRITES(Level.WARNING, new ReportedProblems("Plain writes to strong buckets were found on %s")),

@@ -1,13 +1,14 @@
 package dev.gramme.runtime.follow;
 
-import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import java.util.function.Consumer;
-import dev.gramme.runtime.loops.ControlLoop;
-import dev.gramme.runtime.beans.FollowedChange;
-import java.util.List;
-import org.jboss.logging.Logger;
-import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
+import dev.gramme.runtime.beans.FollowedChange;
+import dev.gramme.runtime.loops.ControlLoop;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jboss.logging.Logger;
+
 /** Carries out the ring changes by which the control plane evicts a member or lets it rejoin, and records them. */
 public final class AutomaticEvictions {
     private static final Logger LOG = Logger.getLogger("gramme");
@@ -28,7 +29,10 @@ public final class AutomaticEvictions {
                 record(plan.id(), FollowLoop.describe(plan.changes().getFirst()));
                 plan.warnings().forEach(warning -> LOG.warnf("plan %s: %s", plan.id(), warning));
             } else if (outcome.refusal().isEmpty()) {
-                record("", (before.settled().eviction() == null ? "withdraw evict " : "withdraw join ") + before.evicted());
+                record(
+                        "",
+                        (before.settled().eviction() == null ? "withdraw evict " : "withdraw join ")
+                                + before.evicted());
             }
         });
     }

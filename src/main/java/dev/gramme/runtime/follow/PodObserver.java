@@ -1,8 +1,8 @@
 package dev.gramme.runtime.follow;
 
-import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.follow.PodObservation;
 import dev.gramme.protocol.controlplane.follow.PodSet;
 import dev.gramme.protocol.controlplane.follow.WantedSize;
@@ -51,7 +51,7 @@ public final class PodObserver {
     PodObservation observe(WantedSize size, boolean isTerminating) {
         boolean isComplete =
                 ring.view().takesRequests(self) && antiEntropy.rebuild().isDone();
-        
+
         return new PodObservation(size, isTerminating, isComplete, isEmpty(), freeBytes());
     }
 

@@ -58,7 +58,8 @@ public final class ClusterLog {
                     settled.version(), settled.members().keySet());
             before.settled().members().keySet().stream()
                     .filter(member -> !settled.members().containsKey(member))
-                    .forEach(member -> LOG.infof("member %s %s", member, settled.isEvicted(member) ? "is evicted" : "has left the ring"));
+                    .forEach(member -> LOG.infof(
+                            "member %s %s", member, settled.isEvicted(member) ? "is evicted" : "has left the ring"));
         } else if (before.target() != null && now.target() == null) {
             LOG.info("the ring change was withdrawn");
         }

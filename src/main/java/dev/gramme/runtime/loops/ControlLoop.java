@@ -1,6 +1,5 @@
 package dev.gramme.runtime.loops;
 
-import java.util.function.Supplier;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
@@ -31,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
 /**
@@ -73,8 +73,8 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     private volatile ClusterSnapshot snapshot;
     private volatile Consumer<FollowDecision> onFollowed = decision -> {};
     private Runnable everySecond = () -> {};
- private Consumer<ClusterCommand> onEviction = command -> {};
- private Set<NodeId> loggedDisputes = Set.of();
+    private Consumer<ClusterCommand> onEviction = command -> {};
+    private Set<NodeId> loggedDisputes = Set.of();
     private long nextRequest = 1;
     private long reportedFsyncs;
     private long snapshotNanos = System.nanoTime();
@@ -280,7 +280,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             if (nowNanos - storedBytesNanos >= STORED_BYTES_INTERVAL_NANOS) {
                 storedBytesNanos = nowNanos;
                 reportStoredBytes();
- everySecond.run();
+                everySecond.run();
             }
             if (nowNanos - snapshotNanos >= snapshotIntervalNanos()) {
                 snapshotNanos = nowNanos;
@@ -363,7 +363,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             case ControlEffect.AccessKeysCompared compared -> answer(compared.request(), compared.result());
             case ControlEffect.Followed followed -> onFollowed.accept(followed.decision());
             case ControlEffect.ChangeRing change -> onEviction.accept(change.command());
- case ControlEffect.Stop stop -> environment.stop(stop.reason(), null);
+            case ControlEffect.Stop stop -> environment.stop(stop.reason(), null);
             case ControlEffect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
         }
     }

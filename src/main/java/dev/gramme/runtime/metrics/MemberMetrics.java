@@ -27,7 +27,10 @@ public final class MemberMetrics {
                 "gramme.partitions.under.replicated",
                 "Partitions of the whole ring with fewer than N owners that can store writes, as seen from this node",
                 () -> underReplicated(view));
- metrics.gauge("gramme.members.evicted", "1 while a member is evicted, so that no tombstones are purged, else 0", () -> view.topology().evicted() == null ? 0 : 1);
+        metrics.gauge(
+                "gramme.members.evicted",
+                "1 while a member is evicted, so that no tombstones are purged, else 0",
+                () -> view.topology().evicted() == null ? 0 : 1);
     }
 
     /** Calls must not overlap. */

@@ -26,7 +26,8 @@ public record AnnouncedSettings(
         Map<String, String> shared = new TreeMap<>();
         for (Setting<?> setting : List.of(
                 Settings.ZONE_ROUND_TRIP,
-                Settings.COLLECT_AFTER, Settings.EVICT_AFTER,
+                Settings.COLLECT_AFTER,
+                Settings.EVICT_AFTER,
                 Settings.DURABILITY,
                 Settings.DYNAMODB,
                 Settings.LIMITS_VALUE_BYTES,

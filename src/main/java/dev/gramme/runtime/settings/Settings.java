@@ -106,7 +106,10 @@ public final class Settings {
             "With --follow, the number of copies of each key (N) to reach. A smaller cluster keeps one copy on each node,"
                     + " and raises N as it grows. Takes the place of --replicas.");
 
-    public static final Setting<Duration> EVICT_AFTER = declare("evict-after", seconds("0s", "366d"), "0s",
+    public static final Setting<Duration> EVICT_AFTER = declare(
+            "evict-after",
+            seconds("0s", "366d"),
+            "0s",
             "Evict a member that has been down for this long, such as 30m, so that the others restore its copies. It"
                     + " rejoins if it returns. 0 turns this off. Must be the same on every node.");
 

@@ -1,9 +1,8 @@
 package dev.gramme.tools.backup;
 
-import java.util.BitSet;
-import dev.gramme.model.ring.Eviction;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.cluster.RingOwners;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
@@ -14,6 +13,7 @@ import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RingMembers;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -61,7 +61,9 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
                 Stream.concat(Stream.of(asked), sources.stream()).toList();
         reports.replaceAll(report -> withKnownId(report, all));
         BackupSources choice = BackupSources.ofCluster(withKnownId(named, all), reports);
-        choice.absent().stream().filter(choice.ring()::isEvicted).forEach(evicted -> absences.putIfAbsent(evicted.name(), "it is evicted"));
+        choice.absent().stream()
+                .filter(choice.ring()::isEvicted)
+                .forEach(evicted -> absences.putIfAbsent(evicted.name(), "it is evicted"));
         sources.removeIf(source -> !choice.members().contains(source.nodeId()));
         if (sources.isEmpty()) {
             throw new RestClient.RequestFailedException(
@@ -108,14 +110,14 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
     /** Zones and weights do not matter to a backup. */
     private static Ring ring(RingOwners shown) {
         SortedMap<NodeId, RingMember> members = new TreeMap<>();
-        shown.ring().members().stream()
-                .map(NodeId::new)
-                .forEach(id -> members.put(id, member(id)));
+        shown.ring().members().stream().map(NodeId::new).forEach(id -> members.put(id, member(id)));
         List<List<NodeId>> owners = shown.owners().stream()
                 .map(names -> names.stream().map(NodeId::new).toList())
                 .toList();
         Ring ring = new Ring(shown.ring().version(), shown.ring().replicas(), members, owners);
-        return shown.ring().evicted() instanceof String evicted ? ring.withEviction(new Eviction(member(new NodeId(evicted)), new BitSet(), /* isAutomatic= */ false)) : ring;
+        return shown.ring().evicted() instanceof String evicted
+                ? ring.withEviction(new Eviction(member(new NodeId(evicted)), new BitSet(), /* isAutomatic= */ false))
+                : ring;
     }
 
     private static RingMember member(NodeId id) {

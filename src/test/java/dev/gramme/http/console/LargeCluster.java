@@ -232,7 +232,8 @@ public final class LargeCluster implements AutoCloseable {
                 "0123456789abcdef",
                 REPLICAS,
                 PARTITIONS,
-                names(members).toList(), null);
+                names(members).toList(),
+                null);
     }
 
     /** Distinct nodes, in distinct zones. */
@@ -292,7 +293,8 @@ public final class LargeCluster implements AutoCloseable {
                 0,
                 List.of(),
                 members(),
-                List.of(), null);
+                List.of(),
+                null);
     }
 
     private Plan plan() {

@@ -252,11 +252,14 @@ final class RandomMessages {
                         count(),
                         text(),
                         random.nextBoolean());
-            case 62 -> switch (random.nextInt(3)) {
- case 0 -> new Message.EvictionQuestion(number(), count(), new NodeId("n3"), text());
- case 1 -> new Message.EvictionAnswer(number(), Message.EvictionAnswer.Consent.values()[random.nextInt(6)], number());
- default -> new Message.LastWords(text());
-};
+            case 62 ->
+                switch (random.nextInt(3)) {
+                    case 0 -> new Message.EvictionQuestion(number(), count(), new NodeId("n3"), text());
+                    case 1 ->
+                        new Message.EvictionAnswer(
+                                number(), Message.EvictionAnswer.Consent.values()[random.nextInt(6)], number());
+                    default -> new Message.LastWords(text());
+                };
             case 61 ->
                 new ListReply.Sorted(
                         number(),

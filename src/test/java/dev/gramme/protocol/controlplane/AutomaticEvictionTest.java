@@ -1,13 +1,14 @@
 package dev.gramme.protocol.controlplane;
 
-import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.model.ring.Ring;
-import org.junit.jupiter.api.Test;
 import static dev.gramme.protocol.controlplane.ControlCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
 import dev.gramme.protocol.message.StagedChange.Kind;
+import org.junit.jupiter.api.Test;
 
 class AutomaticEvictionTest extends EvictionFixture {
     AutomaticEvictionTest() {

@@ -336,7 +336,7 @@ public final class ControlCluster {
             case ControlEffect.SettleActor ignored -> {}
             case ControlEffect.Followed followed -> throw new AssertionError("these nodes follow no size");
             case ControlEffect.ChangeRing change -> deliver(process, new ControlEvent.Administer(0, change.command()));
- case ControlEffect.Stop stop -> {
+            case ControlEffect.Stop stop -> {
                 process.stops.add(stop.reason());
                 process.dead = true;
             }

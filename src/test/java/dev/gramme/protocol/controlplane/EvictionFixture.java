@@ -1,25 +1,26 @@
 package dev.gramme.protocol.controlplane;
 
-import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
-import java.time.Duration;
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
-import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
-import java.util.stream.IntStream;
-import java.util.Map;
-import dev.gramme.model.ring.NodeId;
-import java.util.Objects;
-import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
-import dev.gramme.model.ring.Proposal;
-import dev.gramme.model.ring.RingMember;
-import dev.gramme.protocol.controlplane.admin.RingPlan;
-import dev.gramme.model.ring.Topology;
-import java.util.TreeMap;
 import static dev.gramme.protocol.controlplane.ControlCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
 import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
+import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.message.StagedChange.Kind;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Control planes whose storage and transfers the test plays. */
 abstract class EvictionFixture {
@@ -73,7 +74,8 @@ abstract class EvictionFixture {
     }
 
     void assertWaits(Stage stage, String reason) {
-        EvictionStatus status = Objects.requireNonNull(cluster.at(2).snapshot().ring().eviction());
+        EvictionStatus status =
+                Objects.requireNonNull(cluster.at(2).snapshot().ring().eviction());
         assertThat(status.stage()).isEqualTo(stage);
         assertThat(status.waitingFor()).contains(reason);
     }

@@ -1,19 +1,19 @@
 package dev.gramme.protocol.controlplane;
 
-import dev.gramme.protocol.catalogue.AbsentMembers;
-import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.model.ring.ClusterView;
-import java.util.stream.IntStream;
-import java.util.List;
-import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.access.StoredAccessKeys;
-import org.junit.jupiter.api.Test;
 import static dev.gramme.protocol.controlplane.ControlCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
+
+import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.catalogue.AbsentMembers;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
 import dev.gramme.protocol.message.StagedChange.Kind;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 
 class ManualEvictionTest extends EvictionFixture {
     ManualEvictionTest() {
@@ -23,7 +23,9 @@ class ManualEvictionTest extends EvictionFixture {
 
     private void evict() {
         assertThat(stage(Kind.EVICT, 5)).isEmpty();
-        assertThat(commit().warnings()).anyMatch(line -> line.contains("n5 is evicted")).noneMatch(line -> line.contains("lost"));
+        assertThat(commit().warnings())
+                .anyMatch(line -> line.contains("n5 is evicted"))
+                .noneMatch(line -> line.contains("lost"));
     }
 
     @Test
@@ -39,9 +41,13 @@ class ManualEvictionTest extends EvictionFixture {
 
         cluster.restart(5);
         run(8);
-        assertThat(cluster.at(5).effects).as("it hands off all its partitions")
-                .anyMatch(effect -> effect instanceof ControlEffect.PersistTopology write && write.incompleteBefore() > 0);
-        assertThat(topology().settled().members().values()).extracting(RingMember::weight).containsExactly(200, 200, 100, 100, 100);
+        assertThat(cluster.at(5).effects)
+                .as("it hands off all its partitions")
+                .anyMatch(effect ->
+                        effect instanceof ControlEffect.PersistTopology write && write.incompleteBefore() > 0);
+        assertThat(topology().settled().members().values())
+                .extracting(RingMember::weight)
+                .containsExactly(200, 200, 100, 100, 100);
         assertRingFilesHaveFormat(4);
     }
 
@@ -112,6 +118,7 @@ class ManualEvictionTest extends EvictionFixture {
         ClusterView view = cluster.at(2).plane.view();
         BucketProperties plain = BucketProperties.builder("b").build();
         assertThat(new AbsentMembers(List.of(), view).objectionToStrong(plain)).isEmpty();
-        assertThat(new AbsentMembers(List.of(node(4)), view).objectionToStrong(plain)).isPresent();
+        assertThat(new AbsentMembers(List.of(node(4)), view).objectionToStrong(plain))
+                .isPresent();
     }
 }

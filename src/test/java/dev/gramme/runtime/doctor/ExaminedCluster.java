@@ -1,9 +1,9 @@
 package dev.gramme.runtime.doctor;
 
-import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Diagnosis;
+import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.api.cluster.PurgeSums;
@@ -35,8 +35,8 @@ public final class ExaminedCluster {
     boolean writable = true;
     boolean inRing = true;
 
- @Nullable
- EvictedMember eviction;
+    @Nullable
+    EvictedMember eviction;
 
     String version = "0.5.0";
     boolean reports = true;
@@ -140,7 +140,8 @@ public final class ExaminedCluster {
                 0,
                 List.of(),
                 List.of(member("n1", "serving"), second, member("n3", standingOfN3)),
-                List.of(new Site("west", 3, 3, 3, 1, 0, 0)), eviction);
+                List.of(new Site("west", 3, 3, 3, 1, 0, 0)),
+                eviction);
     }
 
     private Member member(String node, String standing) {

@@ -1,10 +1,10 @@
 package dev.gramme.runtime.doctor;
 
-import dev.gramme.api.cluster.EvictedMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Diagnosis.Finding;
+import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.runtime.beans.AntiEntropy;
@@ -119,11 +119,11 @@ class RulesTest {
                 yield "backup is 2 h";
             }
             case MEMBER_EVICTED -> {
- cluster.inRing = false;
- cluster.eviction = new EvictedMember("n2", "returned", "n2 has returned", "n2 is handing off its data");
- yield "n2 is handing off its data. Purges of tombstones wait until n2";
- }
- case RING_CHANGE_BLOCKED -> {
+                cluster.inRing = false;
+                cluster.eviction = new EvictedMember("n2", "returned", "n2 has returned", "n2 is handing off its data");
+                yield "n2 is handing off its data. Purges of tombstones wait until n2";
+            }
+            case RING_CHANGE_BLOCKED -> {
                 cluster.isChanging = true;
                 cluster.liveness = "down";
                 yield "can't finish without n2";

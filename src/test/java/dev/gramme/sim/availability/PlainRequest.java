@@ -38,10 +38,12 @@ public record PlainRequest(KeyCommand command, int partition) {
                         ? QuorumRules.ofPut(options(), bucket, ring)
                         : QuorumRules.ofGet(options(), bucket, view, partition);
                 needs.add(new Need(count, owners));
- if (options().strict() && count >= view.topology().latest().replicas() && view.topology().latest().evictedOwner(partition) instanceof NodeId evicted) {
- // All owners include the absent one, just as before its eviction.
- needs.add(new Need(1, List.of(evicted)));
- }
+                if (options().strict()
+                        && count >= view.topology().latest().replicas()
+                        && view.topology().latest().evictedOwner(partition) instanceof NodeId evicted) {
+                    // All owners include the absent one, just as before its eviction.
+                    needs.add(new Need(1, List.of(evicted)));
+                }
             }
         }
         return needs;

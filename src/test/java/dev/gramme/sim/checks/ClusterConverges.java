@@ -91,9 +91,9 @@ public final class ClusterConverges {
         }
         Ring settled = cluster.rings().settled();
         if (settled.evicted() != null) {
- remaining.add(settled.evicted() + " was still evicted");
- }
- for (NodeId member : settled.memberIds()) {
+            remaining.add(settled.evicted() + " was still evicted");
+        }
+        for (NodeId member : settled.memberIds()) {
             if (cluster.pool().isDestroyed(member)) {
                 remaining.add(member + ", which is destroyed, was still in ring " + settled.version());
             }

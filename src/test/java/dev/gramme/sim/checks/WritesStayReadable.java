@@ -150,11 +150,11 @@ public final class WritesStayReadable extends LiveChecker {
             return;
         }
         List<NodeId> owners = new ArrayList<>(ring.owners(partition));
- if (write.w == 1 && ring.evictedOwner(partition) instanceof NodeId evicted) {
- // Only a read of all owners must see this write, and that needs the evicted one too.
- owners.add(evicted);
- }
- List<NodeId> holders = holders(write, owners, without);
+        if (write.w == 1 && ring.evictedOwner(partition) instanceof NodeId evicted) {
+            // Only a read of all owners must see this write, and that needs the evicted one too.
+            owners.add(evicted);
+        }
+        List<NodeId> holders = holders(write, owners, without);
         // An incomplete owner counts for no read, and a founder that founded its cluster again is in no other node's
         // quorum. Of any R other owners, one must have the write.
         long withoutWrite = owners.stream()

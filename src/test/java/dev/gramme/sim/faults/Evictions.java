@@ -1,37 +1,40 @@
 package dev.gramme.sim.faults;
 
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
-import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.sim.disk.DiskContents;
-import java.time.Duration;
-import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
-import dev.gramme.protocol.codec.Formats;
-import java.util.stream.IntStream;
-import java.util.List;
-import dev.gramme.sim.network.NetworkPartition;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.clients.Operator;
 import dev.gramme.model.ring.Phase;
-import java.util.function.Predicate;
-import dev.gramme.sim.engine.Randomness;
-import dev.gramme.sim.RareCase;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.RareCase;
 import dev.gramme.sim.Scenario;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.sim.clients.Operator;
+import dev.gramme.sim.disk.DiskContents;
+import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.sim.network.NetworkPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
 /** Takes one member at a time away until it is evicted. It records no loss, so the checkers excuse none. */
 public final class Evictions {
     public static final Duration PERIOD = Duration.ofSeconds(2);
 
     private static final long POLL_NANOS = 10 * Timeline.MILLI;
     private static final long PATIENCE_NANOS = 12 * Timeline.SECOND;
+    private static final Predicate<Topology> IS_EVICTED =
+            topology -> topology.settled().evicted() != null;
 
     private final SimCluster cluster;
     private final Timeline timeline;
@@ -50,7 +53,8 @@ public final class Evictions {
     }
 
     public static EvictionTimings timings(Scenario scenario) {
-        return new EvictionTimings(scenario.has(Fault.EVICT_AUTOMATICALLY) ? PERIOD : Duration.ZERO, Duration.ofSeconds(1));
+        return new EvictionTimings(
+                scenario.has(Fault.EVICT_AUTOMATICALLY) ? PERIOD : Duration.ZERO, Duration.ofSeconds(1));
     }
 
     /** Reports the storage to the control plane once a second, as the runtime does. */
@@ -64,7 +68,8 @@ public final class Evictions {
                     .filter(partition -> process.topology().settled().owns(node.id(), partition))
                     .noneMatch(node.disk().incompletePartitions()::isIncomplete);
             process.post(new ControlEvent.StoredBytesChanged(partitions));
-            process.post(new ControlEvent.StorageObserved(isComplete, isEmpty, node.disk().isKnownFull() ? 0 : 1L << 40));
+            process.post(new ControlEvent.StorageObserved(
+                    isComplete, isEmpty, node.disk().isKnownFull() ? 0 : 1L << 40));
         }
         cluster.timeline().after(Timeline.SECOND, () -> node.run(process, () -> observe(node, process)));
     }
@@ -74,13 +79,23 @@ public final class Evictions {
         return cluster.olderVersions().allUnderstand(Formats.EVICTIONS);
     }
 
+    /** Other faults let few evictions complete, so in most runs they begin only during or after the first one. */
     void begin() {
-        later(dice.between(200, 2_000), this::takeAway);
+        later(dice.between(200, 1_000), this::takeAway);
+        Predicate<Topology> headStart =
+                dice.pick(List.of(topology -> true, Topology::transferring, IS_EVICTED, IS_EVICTED));
+        long deadlineNanos = timeline.nowNanos() + PATIENCE_NANOS;
+        while (areSupported(cluster) && !hasHappened(headStart, deadlineNanos)) {
+            timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
+        }
     }
 
     private void takeAway() {
         Ring ring = cluster.rings().settled();
-        SimNode node = cluster.node(ring.evicted() instanceof NodeId evicted && dice.chance(0.5) ? evicted : dice.pick(List.copyOf(ring.memberIds())));
+        SimNode node = cluster.node(
+                ring.evicted() instanceof NodeId evicted && dice.chance(0.5)
+                        ? evicted
+                        : dice.pick(List.copyOf(ring.memberIds())));
         NetworkPartition split = new NetworkPartition(new TreeSet<>(List.of(node.id())), false);
         cluster.disturbed();
         node.note("is taken away");
@@ -95,11 +110,14 @@ public final class Evictions {
         long deadlineNanos = timeline.nowNanos() + PATIENCE_NANOS;
         if (ring.evicted() != null) {
             later(dice.between(1_000, 6_000), back);
-        } else if (dice.chance(0.4)) {
+        } else if (dice.chance(0.3)) {
             Phase phase = dice.pick(List.of(Phase.values()));
-            await(topology -> topology.evicted() != null && (topology.target() == null || topology.phase() == phase), deadlineNanos, back);
+            await(
+                    topology -> topology.evicted() != null && (topology.target() == null || topology.phase() == phase),
+                    deadlineNanos,
+                    back);
         } else {
-            await(topology -> topology.settled().evicted() != null, deadlineNanos, () -> later(dice.between(500, 8_000), back));
+            await(IS_EVICTED, deadlineNanos, () -> later(dice.between(500, 8_000), back));
         }
     }
 
@@ -131,11 +149,16 @@ public final class Evictions {
         if (healed.getAsBoolean()) {
             return;
         }
-        if (timeline.nowNanos() >= deadlineNanos || cluster.serving().stream().map(NodeProcess::topology).anyMatch(ofAnyMember)) {
+        if (hasHappened(ofAnyMember, deadlineNanos)) {
             then.run();
         } else {
             timeline.after(POLL_NANOS, () -> await(ofAnyMember, deadlineNanos, then));
         }
+    }
+
+    private boolean hasHappened(Predicate<Topology> ofAnyMember, long deadlineNanos) {
+        return timeline.nowNanos() >= deadlineNanos
+                || cluster.serving().stream().map(NodeProcess::topology).anyMatch(ofAnyMember);
     }
 
     private void later(long millis, Runnable action) {

@@ -74,6 +74,9 @@ public final class FaultInjector {
 
     public void begin() {
         cluster.trace().note(timeline.nowNanos(), "*** faults " + faults);
+        if (cluster.scenario().hasEvictions()) {
+            new Evictions(cluster, () -> healed, random.fork("evictions"), faults.contains(Fault.EVICT)).begin();
+        }
         cluster.network()
                 .conditions(new NetworkConditions(
                         faults.contains(Fault.DROP) ? random.unit() * 0.05 : 0,
@@ -128,9 +131,7 @@ public final class FaultInjector {
                 new LostSite(cluster).begin(dice);
             } else if (fault == Fault.DRAIN_IN_TURN) {
                 new Drain(cluster, () -> healed).begin(dice);
-            } else if (fault == Fault.EVICT || fault == Fault.EVICT_AUTOMATICALLY) {
- new Evictions(cluster, () -> healed, dice, fault == Fault.EVICT).begin();
- } else if (fault == Fault.RETURN_AFTER_REMOVAL) {
+            } else if (fault == Fault.RETURN_AFTER_REMOVAL) {
                 new ReturningMembers(cluster, () -> healed).begin(dice);
             } else if (fault != Fault.CLEAN_RESTART || !faults.contains(Fault.CUT_SITE)) {
                 if (fault != Fault.INTERRUPT_SCALING && fault != Fault.MISS_NEW_BUCKETS) {
@@ -290,7 +291,9 @@ public final class FaultInjector {
                     TRUNCATE_FILES,
                     CHANGE_REPLICAS,
                     LOSE_VERSIONS,
-                    EVICT, EVICT_AUTOMATICALLY, RETURN_AFTER_REMOVAL -> {}
+                    EVICT,
+                    EVICT_AUTOMATICALLY,
+                    RETURN_AFTER_REMOVAL -> {}
             case SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, STALL_PODS, FLAKY_API ->
                 cluster.statefulSet().orElseThrow().inject(fault, node, nanos);
             case CRASH_SITE -> sites.mostOfSite(node, dice).forEach(each -> crashFor(each, 2 * nanos));

@@ -262,7 +262,8 @@ public final class RingChangeInjector {
     private boolean isStillNeeded(NodeId id) {
         return isMember(id)
                 || cluster.serving().stream()
-                        .anyMatch(p -> p.topology().requiredMembers().contains(id) || p.topology().latest().isEvicted(id));
+                        .anyMatch(p -> p.topology().requiredMembers().contains(id)
+                                || p.topology().latest().isEvicted(id));
     }
 
     /** Returns whether any member has this node in its newest ring. */

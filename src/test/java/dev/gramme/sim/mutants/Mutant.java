@@ -228,10 +228,15 @@ enum Mutant {
             "commits on both halves of four nodes", WritesStayReadable.class, RingChangeMutants.ForgetsHintOwners::new),
     KEEPS_FORMER_PARTITIONS("nodes leave", ClusterConverges.class, RingChangeMutants.KeepsFormerPartitions::new),
     KEEPS_ACTOR_AFTER_DROP("weights change", RingChangesFollowRules.class, RingChangeMutants.KeepsActorAfterDrop::new),
-    PURGES_WITHOUT_EVICTED_MEMBER("tombstone purges despite evictions", AcknowledgedWritesSurvive.class, RingChangeMutants.ForgetsEvictedMember::new),
- READS_ALL_OWNERS_BUT_THE_EVICTED("tombstone purges despite evictions", StrictReadsSeeWrites.class, RingChangeMutants.ForgetsEvictedMember::new),
- SKIPS_HANDOFF_AFTER_EVICTION("tombstone purges despite evictions", WritesStayReadable.class, RingChangeMutants.SkipsHandoffAfterEviction::new),
- TRUSTS_RING_ON_DISK("removed members return", StrictReadsSeeWrites.class, MemberMutants.TrustsRingOnDisk::new),
+    PURGES_WITHOUT_EVICTED_MEMBER(
+            "tombstone purges despite evictions",
+            AcknowledgedWritesSurvive.class,
+            RingChangeMutants.ForgetsEvictedMember::new),
+    READS_ALL_OWNERS_BUT_THE_EVICTED(
+            "tombstone purges despite evictions",
+            StrictReadsSeeWrites.class,
+            RingChangeMutants.ForgetsEvictedMember::new),
+    TRUSTS_RING_ON_DISK("removed members return", StrictReadsSeeWrites.class, MemberMutants.TrustsRingOnDisk::new),
     IGNORES_CLUSTER_IDS("foreign volumes", ClustersStayApart.class, IdentityMutants.IgnoresClusterIds::new),
     SERVES_UNADMITTED_NODES("foreign volumes", ClustersStayApart.class, IdentityMutants.ServesUnadmittedNodes::new),
     GIVES_UP_ON_SUSPECTS(

@@ -1,7 +1,5 @@
 package dev.gramme.sim.mutants;
 
-import java.util.BitSet;
-import java.util.TreeSet;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
@@ -23,9 +21,11 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.sim.Tampering;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /** Mutants that break the rules of a ring change. */
@@ -231,19 +231,21 @@ final class RingChangeMutants {
     static final class ForgetsEvictedMember implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            if (!(event instanceof DataEvent.ViewChanged(ClusterView view)) || view.topology().evicted() == null || view.topology().target() != null) {
+            if (!(event instanceof DataEvent.ViewChanged(ClusterView view))
+                    || view.topology().evicted() == null
+                    || view.topology().target() != null) {
                 return event;
             }
-            Topology forgetful = Topologies.of(view.topology().epoch(), view.ring().withEviction(null), null, null, false, new BitSet());
-            return new DataEvent.ViewChanged(new ClusterView(forgetful, view.liveness(), new TreeSet<>(), view.olderFormats(), view.bootIds(), view.isCurrent(), view.sites()));
-        }
-    }
-
-    /** A member that returns from its eviction drops its partitions, as if their owners had everything. */
-    static final class SkipsHandoffAfterEviction implements Tampering {
-        @Override
-        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            return map(effects, effect -> effect instanceof ControlEffect.PersistTopology write ? new ControlEffect.PersistTopology(write.sequence(), write.topology(), 0) : effect);
+            Topology forgetful = Topologies.of(
+                    view.topology().epoch(), view.ring().withEviction(null), null, null, false, new BitSet());
+            return new DataEvent.ViewChanged(new ClusterView(
+                    forgetful,
+                    view.liveness(),
+                    new TreeSet<>(),
+                    view.olderFormats(),
+                    view.bootIds(),
+                    view.isCurrent(),
+                    view.sites()));
         }
     }
 

@@ -1,8 +1,7 @@
 package dev.gramme.http.rest.cluster;
 
-import dev.gramme.api.cluster.EvictedMember;
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
 import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.Members;
 import dev.gramme.api.cluster.RingChange;
@@ -14,6 +13,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.controlplane.admin.SiteStatus;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.runtime.beans.AntiEntropy;
@@ -68,7 +68,8 @@ final class ClusterJson {
                 node.changesLagMillis(),
                 node.problems(),
                 list(),
-                sites.stream().map(ClusterJson::site).toList(), ring.eviction() instanceof EvictionStatus eviction ? evicted(eviction) : null);
+                sites.stream().map(ClusterJson::site).toList(),
+                ring.eviction() instanceof EvictionStatus eviction ? evicted(eviction) : null);
     }
 
     private static EvictedMember evicted(EvictionStatus eviction) {
@@ -80,7 +81,8 @@ final class ClusterJson {
             case REJOINING -> " is rejoining after its eviction";
         };
         String node = eviction.member().name();
-        return new EvictedMember(node, eviction.stage().name().toLowerCase(Locale.ROOT), node + summary, eviction.waitingFor());
+        return new EvictedMember(
+                node, eviction.stage().name().toLowerCase(Locale.ROOT), node + summary, eviction.waitingFor());
     }
 
     private static Site site(SiteStatus site) {

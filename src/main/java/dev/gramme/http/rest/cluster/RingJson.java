@@ -43,7 +43,8 @@ final class RingJson {
                 HexFormat.of().toHexDigits(ring.hash()),
                 ring.replicas(),
                 ring.partitions(),
-                names(ring.memberIds()), ring.evicted() instanceof NodeId evicted ? evicted.name() : null);
+                names(ring.memberIds()),
+                ring.evicted() instanceof NodeId evicted ? evicted.name() : null);
     }
 
     static List<String> names(Collection<NodeId> nodes) {

@@ -35,9 +35,9 @@ final class StatusSentence {
             return self + " is a member of ring " + topology.settled().version();
         }
         if (topology.latest().isEvicted(self)) {
- return self + " was evicted: keep it running, so that it hands off its data and rejoins";
- }
- if (isMember) {
+            return self + " was evicted: keep it running, so that it hands off its data and rejoins";
+        }
+        if (isMember) {
             return self + " is leaving: it hands its partitions over to their new owners";
         }
         if (willBeMember) {

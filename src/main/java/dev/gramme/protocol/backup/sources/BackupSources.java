@@ -1,6 +1,5 @@
 package dev.gramme.protocol.backup.sources;
 
-import java.util.Optional;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.backup.CopyState;
@@ -9,6 +8,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -53,7 +53,7 @@ public final class BackupSources {
         answering.forEach(node -> admit(node, named));
         if (!isOfOneNode) {
             absent.addAll(settled.memberIds());
- Optional.ofNullable(settled.evicted()).ifPresent(absent::add);
+            Optional.ofNullable(settled.evicted()).ifPresent(absent::add);
             proposed.forEach(ring -> absent.addAll(ring.memberIds()));
             absent.removeAll(accepted.keySet());
         }

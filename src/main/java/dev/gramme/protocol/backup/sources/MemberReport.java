@@ -33,8 +33,7 @@ public record MemberReport(
     }
 
     public boolean hasMember(NodeId node) {
-        return settled.lists(node)
-                || (target != null && target.members().containsKey(node));
+        return settled.lists(node) || (target != null && target.members().containsKey(node));
     }
 
     boolean uses(Ring ring) {

@@ -1,9 +1,7 @@
 package dev.gramme.protocol.controlplane.admin;
 
-import dev.gramme.model.ring.Eviction;
-import java.util.Objects;
-import java.util.stream.Stream;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -15,11 +13,13 @@ import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Checks whether a {@link StagedChange} is possible, judging by the settled ring, by which nodes are up, and by their
@@ -32,14 +32,15 @@ final class ChangeValidator {
     private final SortedMap<NodeId, MemberDescriptor> records;
     private final SortedMap<NodeId, Liveness> liveness;
     private final Catalogue buckets;
- private final boolean hasSites;
+    private final boolean hasSites;
 
     ChangeValidator(
             Topology topology,
             SortedMap<NodeId, MemberDescriptor> records,
             SortedMap<NodeId, Liveness> liveness,
-            Catalogue buckets, boolean hasSites) {
- this.hasSites = hasSites;
+            Catalogue buckets,
+            boolean hasSites) {
+        this.hasSites = hasSites;
         this.topology = topology;
         this.records = records;
         this.liveness = liveness;
@@ -61,9 +62,14 @@ final class ChangeValidator {
             case REMOVE ->
                 !topology.membersAndEvicted().contains(node)
                         ? Objection.of(notInRing(node))
-                        : objectionToRemove(node, topology.settled().isEvicted(node) ? "let it rejoin" : "let it leave with `gramme cluster leave " + node + "`");
- case EVICT -> objectionToEvict(change, others);
-            case REPLACE -> !topology.settled().lists(node) ? Objection.of(notInRing(node)) : objectionToReplace(change, others);
+                        : objectionToRemove(
+                                node,
+                                topology.settled().isEvicted(node)
+                                        ? "let it rejoin"
+                                        : "let it leave with `gramme cluster leave " + node + "`");
+            case EVICT -> objectionToEvict(change, others);
+            case REPLACE ->
+                !topology.settled().lists(node) ? Objection.of(notInRing(node)) : objectionToReplace(change, others);
             case WEIGHT -> !isMember ? Objection.of(notInRing(node)) : objectionToWeight(node, change.weight());
             case ZONE -> !isMember ? Objection.of(notInRing(node)) : objectionToZone(change.zone(), others);
             case REPLICAS -> objectionToReplicas(change.replicas(), others);
@@ -114,9 +120,11 @@ final class ChangeValidator {
             return Objection.of("N must be 1 to " + Ring.MAX_REPLICAS + ", not " + replicas);
         }
         if (replicas < Eviction.MIN_REPLICAS && topology.settled().evicted() instanceof NodeId evicted) {
- return Objection.of("N must stay at least " + Eviction.MIN_REPLICAS + " until the evicted " + evicted + " has rejoined or is removed");
- }
- return objectionToOlderNodes("changing N", Formats.PLACEMENT, others).or(() -> ChosenQuorums.objection(buckets, replicas));
+            return Objection.of("N must stay at least " + Eviction.MIN_REPLICAS + " until the evicted " + evicted
+                    + " has rejoined or is removed");
+        }
+        return objectionToOlderNodes("changing N", Formats.PLACEMENT, others)
+                .or(() -> ChosenQuorums.objection(buckets, replicas));
     }
 
     /** All members that are not being removed must understand the change, and so must the other running nodes. */
@@ -159,7 +167,8 @@ final class ChangeValidator {
     }
 
     private Optional<Objection> objectionToRemove(NodeId node, String instead) {
-        return isDown(node) ? Optional.empty()
+        return isDown(node)
+                ? Optional.empty()
                 : Objection.of(node + " is alive (" + stateOf(node)
                         + "), and only members that are down can be removed by force: " + instead
                         + ", or stop it first");
@@ -183,16 +192,18 @@ final class ChangeValidator {
                 }
                 case REPLICAS -> replicas = other.replicas();
                 case REPLACE -> {
- left.remove(other.node());
- left.add(Objects.requireNonNull(other.successor()));
- }
- case NONE, WEIGHT, ZONE, EVICT -> {}
+                    left.remove(other.node());
+                    left.add(Objects.requireNonNull(other.successor()));
+                }
+                case NONE, WEIGHT, ZONE, EVICT -> {}
             }
         }
         return left.size() >= replicas
                 ? Optional.empty()
                 : Objection.of(
-                        change.node() + (change.kind() == StagedChange.Kind.EVICT ? " can't be evicted: " : " can't leave: ") + left.size() + " members would be left, fewer than N = "
+                        change.node()
+                                + (change.kind() == StagedChange.Kind.EVICT ? " can't be evicted: " : " can't leave: ")
+                                + left.size() + " members would be left, fewer than N = "
                                 + replicas
                                 + "; let another node join first, or in the same plan, or lower N with `gramme cluster replicas`");
     }
@@ -203,12 +214,18 @@ final class ChangeValidator {
             return Objection.of(notInRing(node));
         }
         if (!isDown(node)) {
-            return Objection.of(node + " is alive (" + stateOf(node) + "), and only a member that is down can be evicted");
+            return Objection.of(
+                    node + " is alive (" + stateOf(node) + "), and only a member that is down can be evicted");
         }
-        List<StagedChange> inEffect = others.stream().filter(other -> other.kind() != StagedChange.Kind.EVICT || isDown(other.node())).toList();
+        List<StagedChange> inEffect = others.stream()
+                .filter(other -> other.kind() != StagedChange.Kind.EVICT || isDown(other.node()))
+                .toList();
         return EvictionLimits.objection(topology.settled(), node, inEffect, hasSites)
                 .or(() -> objectionToLeave(change, others))
-                .or(() -> objectionToOlderNodes("evictions", Formats.EVICTIONS, Stream.concat(Stream.of(change), others.stream()).toList()));
+                .or(() -> objectionToOlderNodes(
+                        "evictions",
+                        Formats.EVICTIONS,
+                        Stream.concat(Stream.of(change), others.stream()).toList()));
     }
 
     boolean isUp(NodeId node) {

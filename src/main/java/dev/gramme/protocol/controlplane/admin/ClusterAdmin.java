@@ -1,7 +1,7 @@
 package dev.gramme.protocol.controlplane.admin;
 
-import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
@@ -14,6 +14,7 @@ import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -217,8 +218,10 @@ public final class ClusterAdmin {
         }
         for (StagedChange change : follow.changes()) {
             // The planner would leave such a node out, and data would move twice.
-            Optional<Objection> objection = change.kind() == StagedChange.Kind.JOIN || change.kind() == StagedChange.Kind.EVICT ? validator().objection(change, List.of())
-                    : Optional.empty();
+            Optional<Objection> objection =
+                    change.kind() == StagedChange.Kind.JOIN || change.kind() == StagedChange.Kind.EVICT
+                            ? validator().objection(change, List.of())
+                            : Optional.empty();
             if (objection.isPresent()) {
                 return ClusterCommandOutcome.refused(objection.get().reason());
             }
@@ -231,8 +234,10 @@ public final class ClusterAdmin {
         List<String> shortages =
                 PlanSpace.shortages(plan, node -> follow.freeBytes().getOrDefault(node, 0L));
         if (!shortages.isEmpty()) {
-            return ClusterCommandOutcome.refused(
-                    shortages.getFirst() + ". Enlarge its disk, or go back to the previous size");
+            boolean isResize =
+                    Objects.equals(plan.before().eviction(), plan.after().eviction());
+            return ClusterCommandOutcome.refused(shortages.getFirst() + ". Enlarge its disk"
+                    + (isResize ? ", or go back to the previous size" : ""));
         }
         Ring after = plan.after();
         if (plan.before().eviction() == null && after.eviction() instanceof Eviction eviction) {

@@ -1,18 +1,19 @@
 package dev.gramme.protocol.controlplane.admin;
 
+import dev.gramme.model.ring.Eviction;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Units;
+import dev.gramme.protocol.message.StagedChange;
 import java.util.Collection;
 import java.util.Collections;
-import dev.gramme.model.ring.Eviction;
-import java.util.stream.IntStream;
 import java.util.List;
-import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
 import java.util.Optional;
-import dev.gramme.model.ring.Ring;
 import java.util.SortedMap;
-import dev.gramme.protocol.message.StagedChange;
 import java.util.TreeMap;
-import dev.gramme.model.text.Units;
+import java.util.stream.IntStream;
+
 /** Checks that a ring can do without a member for a while, and still keep every promise to clients. */
 final class EvictionLimits {
     private EvictionLimits() {}
@@ -26,20 +27,25 @@ final class EvictionLimits {
         int replicas = ring.ownersPerPartition();
         for (StagedChange other : others) {
             if (other.kind() == StagedChange.Kind.EVICT) {
-                return Objection.of("only one member can be evicted at a time: bring " + node + " or " + other.node() + " back");
+                return Objection.of(
+                        "only one member can be evicted at a time: bring " + node + " or " + other.node() + " back");
             }
             if (other.isForced() && partitionsOf(node, ring).anyMatch(p -> ring.owns(other.node(), p))) {
-                return Objection.of(node + " can't be evicted while " + other.node() + " is removed, because it may hold"
-                        + " the last copy of their writes: bring one of them back, or remove both by force");
+                return Objection.of(
+                        node + " can't be evicted while " + other.node() + " is removed, because it may hold"
+                                + " the last copy of their writes: bring one of them back, or remove both by force");
             }
             replicas = other.kind() == StagedChange.Kind.REPLICAS ? Math.min(replicas, other.replicas()) : replicas;
         }
         if (replicas < Eviction.MIN_REPLICAS) {
-            return Objection.of("an eviction needs at least " + Eviction.MIN_REPLICAS + " copies of each key, not " + replicas + ": bring " + node + " back, or replace it");
+            return Objection.of("an eviction needs at least " + Eviction.MIN_REPLICAS + " copies of each key, not "
+                    + replicas + ": bring " + node + " back, or replace it");
         }
-        if (hasSites && partitionsOf(node, ring).anyMatch(p -> ring.ownersIn(ring.zoneOf(node), p).size() == 1)) {
-            return Objection.of(node + " holds the only copy of some keys in site " + ring.zoneOf(node) + ", so reads with"
-                    + " quorum=local would miss their latest writes: bring it back, or replace it");
+        if (hasSites
+                && partitionsOf(node, ring)
+                        .anyMatch(p -> ring.ownersIn(ring.zoneOf(node), p).size() == 1)) {
+            return Objection.of(node + " holds the only copy of some keys in site " + ring.zoneOf(node)
+                    + ", so reads with" + " quorum=local would miss their latest writes: bring it back, or replace it");
         }
         return Optional.empty();
     }
@@ -53,9 +59,11 @@ final class EvictionLimits {
         long worse = IntStream.range(0, before.partitions())
                 .filter(p -> isWorse(ownersByZone(before, p), ownersByZone(after, p)))
                 .count();
-        return worse == 0 ? Optional.empty()
-                : Objection.of(Units.count(worse, "partition") + " would have more copies in one zone without " + after.evicted()
-                        + ": replace it, or accept that with `gramme cluster evict " + after.evicted() + "`");
+        return worse == 0
+                ? Optional.empty()
+                : Objection.of(Units.count(worse, "partition") + " would have more copies in one zone without "
+                        + after.evicted() + ": replace it, or accept that with `gramme cluster evict " + after.evicted()
+                        + "`");
     }
 
     private static boolean isWorse(Collection<Integer> before, Collection<Integer> after) {

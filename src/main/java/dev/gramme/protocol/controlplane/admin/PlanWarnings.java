@@ -44,7 +44,12 @@ final class PlanWarnings {
         crowdedPartitions(after, ownersPerPartition, warnings);
         missingZones(after, warnings);
         evictions(before, after, warnings);
- for (NodeId node : excluded) { if (after.isEvicted(node)) { continue; } warnings.add(node + " is removed permanently: writes that it alone has acknowledged are lost, and its places are"
+        for (NodeId node : excluded) {
+            if (after.isEvicted(node)) {
+                continue;
+            }
+            warnings.add(
+                    node + " is removed permanently: writes that it alone has acknowledged are lost, and its places are"
                             + " filled from the other owners");
         }
         if (2 * excluded.size() >= before.members().size()) {
@@ -75,8 +80,9 @@ final class PlanWarnings {
 
     private static void evictions(Ring before, Ring after, List<String> warnings) {
         if (after.evicted() instanceof NodeId node) {
-            warnings.add(node + " is evicted: its data stays valid, and it rejoins by itself if it returns. No tombstones"
-                    + " are purged until then, or until you run `gramme cluster remove --force " + node + "`");
+            warnings.add(
+                    node + " is evicted: its data stays valid, and it rejoins by itself if it returns. No tombstones"
+                            + " are purged until then, or until you run `gramme cluster remove --force " + node + "`");
         } else if (before.evicted() instanceof NodeId node && !after.lists(node)) {
             warnings.add(node + " is removed permanently: writes that it alone has acknowledged are lost");
         }
@@ -119,7 +125,8 @@ final class PlanWarnings {
                 .distinct()
                 .filter(node -> !excluded.contains(node) && !isUp.test(node))
                 .map(node -> node + " is down or does not answer, and a ring change needs every member, so this one"
-                        + " will wait for it. Start " + node + (after.eviction() == null ? ", evict it" : "") + ", or if it is permanently gone, run"
+                        + " will wait for it. Start " + node + (after.eviction() == null ? ", evict it" : "")
+                        + ", or if it is permanently gone, run"
                         + " `gramme cluster remove --force " + node + "` and commit that too")
                 .toList();
     }

@@ -26,12 +26,12 @@ final class PlannedMembers {
     private final TreeSet<NodeId> excluded = new TreeSet<>();
     private final TreeMap<NodeId, RingMember> successors = new TreeMap<>();
     private @Nullable Eviction eviction;
- private int replicas;
+    private int replicas;
     private boolean needsClaim;
 
     PlannedMembers(Ring settled) {
         this.settled = settled;
- this.eviction = settled.eviction();
+        this.eviction = settled.eviction();
         this.replicas = settled.replicas();
         this.byId = new TreeMap<>(settled.members());
     }
@@ -58,8 +58,9 @@ final class PlannedMembers {
             case NONE -> {}
             case JOIN -> join(node, records);
             case LEAVE -> needsClaim |= byId.remove(node) != null;
-            case REMOVE, EVICT -> { if (byId.remove(node) != null) {
- eviction = change.kind() == StagedChange.Kind.EVICT ? Eviction.of(node, settled) : eviction;
+            case REMOVE, EVICT -> {
+                if (byId.remove(node) != null) {
+                    eviction = change.kind() == StagedChange.Kind.EVICT ? Eviction.of(node, settled) : eviction;
                     needsClaim = true;
                     excluded.add(node);
                 }
@@ -119,7 +120,7 @@ final class PlannedMembers {
         byId.put(successor.id(), successor);
         successors.put(old.id(), successor);
         excluded.add(old.id());
- eviction = settled.isEvicted(successor.id()) ? null : eviction;
+        eviction = settled.isEvicted(successor.id()) ? null : eviction;
     }
 
     /**
@@ -129,7 +130,7 @@ final class PlannedMembers {
     Ring ring(ClaimCache claimCache) {
         ClaimRequest claimRequest = claimRequest();
         Ring next = claimRequest == null ? withSuccessors(settled.version() + 1) : claimCache.claim(claimRequest);
- return next.withEviction(eviction);
+        return next.withEviction(eviction);
     }
 
     /** The claim that these changes need; null if none. */

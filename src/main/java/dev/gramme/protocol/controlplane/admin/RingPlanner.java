@@ -1,6 +1,5 @@
 package dev.gramme.protocol.controlplane.admin;
 
-import java.util.Objects;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -73,7 +73,8 @@ final class RingPlanner {
         }
         Ring after = draft.members().ring(claimCache);
         if (after.replicas() == settled.replicas()
-                && after.members().equals(settled.members()) && Objects.equals(after.eviction(), settled.eviction())
+                && after.members().equals(settled.members())
+                && Objects.equals(after.eviction(), settled.eviction())
                 && after.owners().equals(settled.owners())) {
             return ClusterCommandOutcome.refused(
                     "nothing would change: the ring is already what the changes ask for. To withdraw a change in progress: `gramme cluster cancel`");
@@ -109,7 +110,7 @@ final class RingPlanner {
         List<StagedChange> changes = new ArrayList<>();
 
         for (StagedChange change : staged) {
- // A node that replaces a member enters the ring by that change, so its own join is skipped.
+            // A node that replaces a member enters the ring by that change, so its own join is skipped.
             if (change.kind() == StagedChange.Kind.JOIN
                     && staged.stream().anyMatch(other -> change.node().equals(other.successor()))) {
                 continue;
@@ -119,7 +120,8 @@ final class RingPlanner {
             Optional<Objection> objection = changeValidator.objection(change, others);
             if (objection.isEmpty()) {
                 changes.add(change);
-            } else if (change.kind() == StagedChange.Kind.JOIN || change.kind() == StagedChange.Kind.EVICT
+            } else if (change.kind() == StagedChange.Kind.JOIN
+                    || change.kind() == StagedChange.Kind.EVICT
                     || (change.kind() != StagedChange.Kind.REPLICAS
                             && !settled.members().containsKey(change.node()))) {
                 warnings.add("left out: " + objection.get().reason());

@@ -1,23 +1,23 @@
 package dev.gramme.protocol.controlplane.eviction;
 
-import dev.gramme.protocol.controlplane.ControlEvent;
-import java.time.Duration;
 import dev.gramme.model.ring.Eviction;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Units;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
 import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.model.ring.NodeId;
-import org.jspecify.annotations.Nullable;
-import dev.gramme.model.text.Objection;
-import java.util.Optional;
-import dev.gramme.model.ring.Proposal;
-import dev.gramme.model.ring.Ring;
-import java.util.SortedSet;
-import dev.gramme.model.ring.Topology;
-import java.util.TreeSet;
-import dev.gramme.model.text.Units;
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
 import dev.gramme.protocol.message.Message.EvictionAnswer.Consent;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Decides what one node may do about an eviction, judging by its own view of the cluster. It changes nothing. */
 record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, EvictionTimings timings) {
@@ -30,13 +30,23 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
             return statusOf(eviction);
         }
         if (topology.evicted() instanceof NodeId member) {
-            return new EvictionStatus(member, Stage.COPYING, waitForOthers(member).orElse("the other members are copying its partitions"));
+            return new EvictionStatus(
+                    member,
+                    Stage.COPYING,
+                    waitForOthers(member).orElse("the other members are copying its partitions"));
         }
         return topology.settled().memberIds().stream()
                 .filter(member -> topology.serves(member) && isOverdue(member))
                 .findFirst()
-                .map(member -> new EvictionStatus(member, Stage.DUE, waitForOthers(member).orElse(
-                        topology.target() == null ? "" : "a ring change is in progress: cancel it, or add `gramme cluster evict " + member + "` and commit")))
+                .map(member -> new EvictionStatus(
+                        member,
+                        Stage.DUE,
+                        waitForOthers(member)
+                                .orElse(
+                                        topology.target() == null
+                                                ? ""
+                                                : "a ring change is in progress: cancel it, or add `gramme cluster evict "
+                                                        + member + "` and commit")))
                 .orElse(null);
     }
 
@@ -48,10 +58,15 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
         NodeId member = eviction.member().id();
         boolean isRejoining = cluster.topology().members().contains(member);
         if (cluster.isDown(member)) {
-            return new EvictionStatus(member, Stage.AWAY, member + " is down: start it, or if it is permanently gone, run `gramme cluster remove --force " + member + "` and commit");
+            return new EvictionStatus(
+                    member,
+                    Stage.AWAY,
+                    member + " is down: start it, or if it is permanently gone, run `gramme cluster remove --force "
+                            + member + "` and commit");
         }
         if (isRejoining) {
-            return new EvictionStatus(member, Stage.REJOINING, waitForOthers(member).orElse(member + " is receiving its partitions"));
+            return new EvictionStatus(
+                    member, Stage.REJOINING, waitForOthers(member).orElse(member + " is receiving its partitions"));
         }
         return new EvictionStatus(member, Stage.RETURNED, waitForOthers(member).orElse(waitToRejoin(eviction)));
     }
@@ -62,11 +77,15 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
         }
         NodeId member = eviction.member().id();
         Duration probation = timings.probation(eviction);
-        return timers.hasBeenUp(member, probation) ? "" : member + " must hand off its data, and stay up for " + Units.seconds(probation.toSeconds());
+        return timers.hasBeenUp(member, probation)
+                ? ""
+                : member + " must hand off its data, and stay up for " + Units.seconds(probation.toSeconds());
     }
 
     private Optional<String> waitForOthers(NodeId member) {
- String remedy = cluster.topology().settled().isEvicted(member) ? "start it, or remove it by force" : "start it or " + member + ", or remove both by force";
+        String remedy = cluster.topology().settled().isEvicted(member)
+                ? "start it, or remove it by force"
+                : "start it or " + member + ", or remove both by force";
         return cluster.topology().requiredMembers().stream()
                 .filter(other -> !other.equals(member) && cluster.isDown(other))
                 .findFirst()
@@ -76,7 +95,9 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
     /** Whether the change in progress evicts a member that is back, or readmits one that has gone again. */
     boolean shouldWithdraw() {
         Topology topology = cluster.topology();
-        if (!(topology.proposal() instanceof Proposal proposal) || !(topology.evicted() instanceof NodeId member) || !topology.serves(self)) {
+        if (!(topology.proposal() instanceof Proposal proposal)
+                || !(topology.evicted() instanceof NodeId member)
+                || !topology.serves(self)) {
             return false;
         }
         if (topology.settled().eviction() instanceof Eviction eviction) {
@@ -99,7 +120,10 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
     }
 
     boolean isProposer() {
-        return cluster.topology().settled().memberIds().stream().filter(member -> !cluster.isDown(member)).limit(1).anyMatch(self::equals);
+        return cluster.topology().settled().memberIds().stream()
+                .filter(member -> !cluster.isDown(member))
+                .limit(1)
+                .anyMatch(self::equals);
     }
 
     Consent consent(Message.EvictionQuestion question, ControlEvent.StorageObserved own) {
@@ -128,7 +152,9 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
             case OTHER_RING -> Objection.of(voter + " has not settled on the same ring");
             case NO_SETTING -> Objection.of(voter + " runs without --evict-after: set it on all members");
             case TOO_EARLY -> Objection.of(voter + " has not found " + member + " down for the whole period yet");
-            case INCOMPLETE -> Objection.of(voter + " is rebuilding partitions, and " + member + " may hold what it lacks: bring " + member + " back, or remove it by force");
+            case INCOMPLETE ->
+                Objection.of(voter + " is rebuilding partitions, and " + member + " may hold what it lacks: bring "
+                        + member + " back, or remove it by force");
             case NOT_EMPTY -> Objection.of(voter + " is handing off its data");
         };
     }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.controlplane.eviction;
 
 import dev.gramme.model.ring.NodeId;
+
 /**
  * An eviction as one node sees it, for operators.
  *

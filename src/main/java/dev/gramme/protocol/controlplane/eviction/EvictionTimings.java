@@ -1,7 +1,8 @@
 package dev.gramme.protocol.controlplane.eviction;
 
-import java.time.Duration;
 import dev.gramme.model.ring.Eviction;
+import java.time.Duration;
+
 /**
  * How long the members wait before they act without an operator.
  *

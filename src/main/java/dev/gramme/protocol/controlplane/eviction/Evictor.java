@@ -1,22 +1,22 @@
 package dev.gramme.protocol.controlplane.eviction;
 
-import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Objection;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
 import dev.gramme.protocol.controlplane.follow.KnownCluster;
-import java.util.List;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.model.ring.NodeId;
-import org.jspecify.annotations.Nullable;
-import dev.gramme.model.text.Objection;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import dev.gramme.protocol.message.StagedChange;
 import java.util.TreeMap;
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Evicts a member that stays down, and lets an evicted member rejoin. The control plane drives it once a second. It
@@ -55,7 +55,8 @@ public final class Evictor {
         this.timings = timings;
     }
 
-    public void observed(ControlEvent.StorageObserved storage, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
+    public void observed(
+            ControlEvent.StorageObserved storage, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
         own = storage;
         timers.observe(cluster, nowNanos);
         EvictionRules rules = rules(cluster);
@@ -76,14 +77,16 @@ public final class Evictor {
     }
 
     private void poll(EvictionStatus status, EvictionRules rules, long nowNanos, List<ControlEffect> effects) {
-        Message.EvictionQuestion asked = new Message.EvictionQuestion(++round, rules.cluster().topology().settled().version(), status.member(), obstacle);
+        Message.EvictionQuestion asked = new Message.EvictionQuestion(
+                ++round, rules.cluster().topology().settled().version(), status.member(), obstacle);
         question = asked;
         nextNanos = nowNanos + POLL_NANOS;
         answers.clear();
         for (NodeId voter : rules.voters(status)) {
             if (voter.equals(self)) {
                 answers.put(self, answer(asked, rules));
-            } else if (rules.cluster().records().get(voter) instanceof MemberDescriptor record && record.wireFormat() >= Formats.EVICTIONS) {
+            } else if (rules.cluster().records().get(voter) instanceof MemberDescriptor record
+                    && record.wireFormat() >= Formats.EVICTIONS) {
                 effects.add(new ControlEffect.Send(voter, asked));
             }
         }
@@ -93,7 +96,8 @@ public final class Evictor {
         return new Message.EvictionAnswer(asked.round(), rules.consent(asked, own), own.freeBytes());
     }
 
-    public void received(NodeId from, Message.EvictionPoll poll, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
+    public void received(
+            NodeId from, Message.EvictionPoll poll, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
         timers.observe(cluster, nowNanos);
         EvictionRules rules = rules(cluster);
         switch (poll) {
@@ -102,8 +106,10 @@ public final class Evictor {
                 effects.add(new ControlEffect.Send(from, answer(asked, rules)));
             }
             case Message.EvictionAnswer answer -> {
-                if (question instanceof Message.EvictionQuestion asked && answer.round() == asked.round()
-                        && rules.status() instanceof EvictionStatus status && status.waitingFor().isEmpty()) {
+                if (question instanceof Message.EvictionQuestion asked
+                        && answer.round() == asked.round()
+                        && rules.status() instanceof EvictionStatus status
+                        && status.waitingFor().isEmpty()) {
                     answers.put(from, answer);
                     if (answers.keySet().containsAll(rules.voters(status))) {
                         decide(asked, status, rules, nowNanos, effects);
@@ -113,7 +119,12 @@ public final class Evictor {
         }
     }
 
-    private void decide(Message.EvictionQuestion asked, EvictionStatus status, EvictionRules rules, long nowNanos, List<ControlEffect> effects) {
+    private void decide(
+            Message.EvictionQuestion asked,
+            EvictionStatus status,
+            EvictionRules rules,
+            long nowNanos,
+            List<ControlEffect> effects) {
         question = null;
         Optional<Objection> objection = rules.voters(status).stream()
                 .flatMap(voter -> EvictionRules.objection(voter, answers.get(voter), asked.member()).stream())
@@ -127,7 +138,8 @@ public final class Evictor {
         answers.forEach((voter, answer) -> freeBytes.put(voter, answer.freeBytes()));
         StagedChange.Kind kind = status.stage() == Stage.DUE ? StagedChange.Kind.EVICT : StagedChange.Kind.JOIN;
         long base = asked.ringVersion();
-        requested = new ClusterCommand.Follow(base, List.of(new StagedChange(asked.member(), 0, base, kind, 0, null)), freeBytes);
+        requested = new ClusterCommand.Follow(
+                base, List.of(new StagedChange(asked.member(), 0, base, kind, 0, null)), freeBytes);
         nextNanos = nowNanos + RETRY_NANOS;
         effects.add(new ControlEffect.ChangeRing(requested));
     }
@@ -142,7 +154,9 @@ public final class Evictor {
     /** Returns null if no member is evicted or due. */
     public @Nullable EvictionStatus status(KnownCluster cluster) {
         EvictionStatus status = rules(cluster).status();
-        return status != null && status.waitingFor().isEmpty() ? new EvictionStatus(status.member(), status.stage(), obstacle) : status;
+        return status != null && status.waitingFor().isEmpty()
+                ? new EvictionStatus(status.member(), status.stage(), obstacle)
+                : status;
     }
 
     private EvictionRules rules(KnownCluster cluster) {

@@ -1,11 +1,12 @@
 package dev.gramme.protocol.controlplane.eviction;
 
-import java.time.Duration;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.model.ring.NodeId;
+import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+
 /**
  * Measures for how long each node has been down, or up without a restart. All timers start again when a ring change
  * begins or ends, so that an eviction that was cancelled is not proposed again at once.
@@ -25,7 +26,9 @@ final class LivenessTimers {
         }
         for (NodeId node : cluster.topology().membersAndEvicted()) {
             long bootId = cluster.records().get(node) instanceof MemberDescriptor record ? record.bootId() : 0;
-            spells.merge(node, new Spell(cluster.isDown(node), bootId, atNanos),
+            spells.merge(
+                    node,
+                    new Spell(cluster.isDown(node), bootId, atNanos),
                     (old, next) -> old.isDown == next.isDown && old.bootId == next.bootId ? old : next);
         }
     }

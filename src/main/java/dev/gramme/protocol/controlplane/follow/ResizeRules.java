@@ -125,7 +125,7 @@ final class ResizeRules {
         Ring ring = situation.topology().settled();
         SortedSet<NodeId> needed = new TreeSet<>(ring.memberIds());
         needed.addAll(situation.pods().wanted(situation.size()));
- needed.removeIf(ring::isEvicted);
+        needed.removeIf(ring::isEvicted);
         SortedMap<NodeId, Long> freeBytes = new TreeMap<>();
         for (NodeId node : needed) {
             Optional<Objection> obstacle = obstacle(node, situation);
@@ -187,7 +187,7 @@ final class ResizeRules {
         }
         for (NodeId pod : situation.pods().wanted(situation.size())) {
             // An evicted pod rejoins by the rules of evictions.
- if (!ring.lists(pod)) {
+            if (!ring.lists(pod)) {
                 changes.put(pod, new StagedChange(pod, 0, ring.version(), StagedChange.Kind.JOIN, 0, null));
             }
         }

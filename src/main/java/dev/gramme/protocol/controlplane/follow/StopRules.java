@@ -75,7 +75,7 @@ final class StopRules {
     }
 
     private static Optional<Objection> obstacleToLeaving(Situation situation) {
-        if (situation.topology().members().contains(situation.self())
+        if (situation.topology().membersAndEvicted().contains(situation.self())
                 || !situation.own().isEmpty()) {
             return Objection.of("it has yet to hand off its data");
         }

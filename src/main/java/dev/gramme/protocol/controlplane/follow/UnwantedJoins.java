@@ -27,7 +27,7 @@ final class UnwantedJoins {
             return List.of();
         }
         return topology.latest().memberIds().stream()
-                .filter(pod -> !topology.settled().members().containsKey(pod))
+                .filter(pod -> !topology.settled().lists(pod))
                 .filter(pod -> situation.pods().isSurplus(pod, situation.size()))
                 .toList();
     }

@@ -33,7 +33,7 @@ import java.util.TreeMap;
  */
 public final class PersistedTopologyCodec {
     static final int FORMAT = 5;
- static final int WITH_IDENTITY = 4;
+    static final int WITH_IDENTITY = 4;
     static final int WITH_ASSUMED_LOCK = 3;
     static final int WITHOUT_ASSUMED_LOCK = 2;
     static final int WITHOUT_LINEAGE = 1;
@@ -49,7 +49,7 @@ public final class PersistedTopologyCodec {
         int withoutLock = topology.lineage() == 0 ? WITHOUT_LINEAGE : WITHOUT_ASSUMED_LOCK;
         int withoutIdentity = topology.isLockAssumed() ? WITH_ASSUMED_LOCK : withoutLock;
         int withoutEviction = topology.identity().equals(ClusterIdentity.BEFORE_IDS) ? withoutIdentity : WITH_IDENTITY;
- int format = RingSnapshotCodec.hasEviction(topology.table()) ? FORMAT : withoutEviction;
+        int format = RingSnapshotCodec.hasEviction(topology.table()) ? FORMAT : withoutEviction;
         ByteWriter out = new ByteWriter(TYPICAL_BYTES).u8(format);
         RingSnapshotCodec.write(out, topology.table());
         RingSnapshotCodec.writePhase(out, topology.phase());
@@ -63,9 +63,9 @@ public final class PersistedTopologyCodec {
             writeIdentity(out.flag(topology.isLockAssumed()), topology.identity());
         }
         if (format == FORMAT) {
- RingSnapshotCodec.writeEvictions(out, topology.table());
- }
- return out.toBytes().array();
+            RingSnapshotCodec.writeEvictions(out, topology.table());
+        }
+        return out.toBytes().array();
     }
 
     /**
@@ -93,9 +93,9 @@ public final class PersistedTopologyCodec {
         boolean isLockAssumed = format >= WITH_IDENTITY ? in.flag("an assumed lock") : format == WITH_ASSUMED_LOCK;
         ClusterIdentity identity = format >= WITH_IDENTITY ? readIdentity(in) : ClusterIdentity.BEFORE_IDS;
         if (format == FORMAT) {
- table = RingSnapshotCodec.readEvictions(in, table);
- }
- in.end("a topology");
+            table = RingSnapshotCodec.readEvictions(in, table);
+        }
+        in.end("a topology");
         return new PersistedTopology(table, phase, received, bridges, lineage, isLockAssumed, identity);
     }
 

@@ -159,7 +159,10 @@ public final class RingAdoption {
                 Objects.equals(theirs, transition.topology().target())
                         && (transition.phase() == Phase.READY || transition.isLockAssumed());
         return theirs.version() > transition.settled().version()
-                && (transition.settled().isOfLoneFounder() ? theirs.lists(self) : theirs.members().containsKey(self)) && !hasFinishedItsPart;
+                && (transition.settled().isOfLoneFounder()
+                        ? theirs.lists(self)
+                        : theirs.members().containsKey(self))
+                && !hasFinishedItsPart;
     }
 
     /**
@@ -172,7 +175,8 @@ public final class RingAdoption {
                 && target != null
                 && !target.members().containsKey(self);
         // An evicted member may have missed even the end of its own join.
-        boolean wasMember = mine.members().containsKey(self) || (theirs.isEvicted(self) && transition.topology().members().contains(self));
+        boolean wasMember = mine.members().containsKey(self)
+                || (theirs.isEvicted(self) && transition.topology().members().contains(self));
         return wasMember && !theirs.members().containsKey(self) && !hasLeft;
     }
 

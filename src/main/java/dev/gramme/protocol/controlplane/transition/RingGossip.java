@@ -9,7 +9,6 @@ import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -111,7 +110,8 @@ public final class RingGossip {
         // differ, which RingAdoption reports with a more helpful text.
         boolean first = other.version() == 1 && mine.version() == 1;
         boolean isOtherLineage = !first && lineage != 0 && theirLineage != 0 && lineage != theirLineage;
-        if (!isOtherLineage && (ours.stream().anyMatch(other::lists) || theirs.stream().anyMatch(mine::lists))) {
+        if (!isOtherLineage
+                && (ours.stream().anyMatch(other::lists) || theirs.stream().anyMatch(mine::lists))) {
             return Optional.empty();
         }
         return Objection.of("its ring " + other.version() + " of " + theirs

@@ -1,9 +1,9 @@
 package dev.gramme.protocol.controlplane.transition;
 
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.List;
@@ -24,8 +24,13 @@ public record RingStatus(
         Topology topology,
         SortedMap<NodeId, TransitionProgress> progress,
         List<String> waitingFor,
-        List<StagedChange> staged, @Nullable EvictionStatus eviction) {
-    public RingStatus(Topology topology, SortedMap<NodeId, TransitionProgress> progress, List<String> waitingFor, List<StagedChange> staged) {
+        List<StagedChange> staged,
+        @Nullable EvictionStatus eviction) {
+    public RingStatus(
+            Topology topology,
+            SortedMap<NodeId, TransitionProgress> progress,
+            List<String> waitingFor,
+            List<StagedChange> staged) {
         this(topology, progress, waitingFor, staged, null);
     }
 

@@ -60,7 +60,8 @@ public final class TransferRefusals {
                 ? source + " may have lost some of partitions " + which
                         + "it sends them once it has compared them with their other owners, which needs room on its"
                         + " disk; if that takes long, this node asks all owners for what they hold, and each of them"
-                        + " must be up, even one that is being evicted" : source + " can't read its store of partitions " + which + "see the log of " + source
+                        + " must be up, even one that is being evicted"
+                : source + " can't read its store of partitions " + which + "see the log of " + source
                         + "; repair or restart it or, if its disk is lost, run `gramme cluster remove --force " + source
                         + "`";
     }

@@ -73,10 +73,7 @@ public final class WipedFirstNode {
      * with N = 3, which has another lineage although the cluster is the same.
      */
     public boolean isRefoundedWithLaterReplicas(Ring mine, Ring theirs, long theirLineage) {
-        if (mine.version() != 1
-                || theirs.version() == 1
-                || theirLineage == 0
-                || !theirs.lists(self)) {
+        if (mine.version() != 1 || theirs.version() == 1 || theirLineage == 0 || !theirs.lists(self)) {
             return false;
         }
         if (possibleLineages.isEmpty()) {

@@ -119,7 +119,8 @@ public final class GetOperation extends Operation {
             return;
         }
         GetRequest request = GetRequest.of(requester, command, event);
-        GetOutcome.Failed refusal = Admission.refusal(request.needed(), request.quorum(), request.partition(), event, context);
+        GetOutcome.Failed refusal =
+                Admission.refusal(request.needed(), request.quorum(), request.partition(), event, context);
         if (refusal != null) {
             requester.answer(refusal, event);
             return;

@@ -53,7 +53,8 @@ public final class DotsOperation extends Operation {
     }
 
     public static void start(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
-        GetOutcome.Failed refusal = Admission.refusal(/* needed= */ 1, Quorum.SLOPPY, /* partition= */ 0, event, context);
+        GetOutcome.Failed refusal =
+                Admission.refusal(/* needed= */ 1, Quorum.SLOPPY, /* partition= */ 0, event, context);
         Optional<Objection> objection = event.cluster().view().objectionTo("a background delete", Formats.LAST_DOTS);
         if (refusal == null && objection.isPresent()) {
             refusal = new GetOutcome.Failed(Failure.UNAVAILABLE, objection.get().reason());

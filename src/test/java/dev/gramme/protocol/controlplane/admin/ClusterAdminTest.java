@@ -315,7 +315,9 @@ class ClusterAdminTest {
         format = Formats.EVICTIONS;
         first.memberIds().headSet(N4).forEach(id -> up(id, first.zoneOf(id), 100));
         assertEquals("", stage(StagedChange.Kind.EVICT, N4, 0, null));
-        assertTrue(CompatibilityCheck.objectionToReplicas(3, Objects.requireNonNull(records.get(N4)), agreement.table(), true).isPresent());
+        assertTrue(CompatibilityCheck.objectionToReplicas(
+                        3, Objects.requireNonNull(records.get(N4)), agreement.table(), true)
+                .isPresent());
     }
 
     @Test

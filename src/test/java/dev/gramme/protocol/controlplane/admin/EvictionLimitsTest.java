@@ -1,25 +1,33 @@
 package dev.gramme.protocol.controlplane.admin;
 
-import dev.gramme.model.ring.claim.Claim;
-import java.util.stream.IntStream;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class EvictionLimitsTest {
     private static final NodeId FIRST = new NodeId("n0");
 
     private static Ring ring(int replicas, String zones) {
-        return Claim.first(16, replicas, IntStream.range(0, zones.length()).mapToObj(i -> new RingMember(new NodeId("n" + i), zones.substring(i, i + 1), 100)).toList());
+        return Claim.first(
+                16,
+                replicas,
+                IntStream.range(0, zones.length())
+                        .mapToObj(i -> new RingMember(new NodeId("n" + i), zones.substring(i, i + 1), 100))
+                        .toList());
     }
 
     @Test
     void a_member_that_is_a_local_quorum_by_itself_stays() {
-        assertThat(EvictionLimits.objection(ring(3, "aabbcc"), FIRST, List.of(), /* hasSites= */ true)).isPresent();
-        assertThat(EvictionLimits.objection(ring(6, "aaaabbb"), FIRST, List.of(), /* hasSites= */ true)).isEmpty();
+        assertThat(EvictionLimits.objection(ring(3, "aabbcc"), FIRST, List.of(), /* hasSites= */ true))
+                .isPresent();
+        assertThat(EvictionLimits.objection(ring(6, "aaaabbb"), FIRST, List.of(), /* hasSites= */ true))
+                .isEmpty();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.gramme.protocol.controlplane.follow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
@@ -105,6 +106,22 @@ class SizeFollowerTest implements SizeFollower.Out {
             size = each;
             assertThat(after(20).ring()).isNotInstanceOf(RingStep.Commit.class);
         }
+    }
+
+    @Test
+    void an_evicted_pod_neither_blocks_a_change_nor_joins_with_it() {
+        start(0, 5);
+        NodeId evicted = PODS.pod(1);
+        ring = Claim.change(
+                        ring,
+                        ring.members().values().stream()
+                                .filter(member -> !member.id().equals(evicted))
+                                .toList())
+                .withEviction(Eviction.of(evicted, ring));
+        liveness.put(evicted, Liveness.DOWN);
+        size = WantedSize.of(4);
+
+        assertThat(changes(after(20))).containsExactly("LEAVE g-4");
     }
 
     @Test

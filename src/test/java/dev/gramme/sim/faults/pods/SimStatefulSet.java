@@ -205,7 +205,10 @@ public final class SimStatefulSet {
         if (!decision.equals(FollowDecision.NONE)) {
             process.note(decision);
         }
-        isLeaveStalled = !decision.stalledLeaves().isEmpty();
+        isLeaveStalled = !decision.stalledLeaves().isEmpty()
+                || (process.topology().evicted() instanceof NodeId pod
+                        && !isWanted(cluster.node(pod))
+                        && !cluster.node(pod).isUp());
         if (decision.ring() instanceof RingStep.Commit commit) {
             process.administer(
                     commit.command(),
@@ -262,6 +265,7 @@ public final class SimStatefulSet {
     boolean isSettled() {
         Ring ring = cluster.rings().settled();
         return PodsFollowTheirSize.matches(ring, sizes.now())
+                && ring.eviction() == null
                 && cluster.serving().stream()
                         .allMatch(process -> process.topology().target() == null)
                 && cluster.nodes().stream().allMatch(node -> isWanted(node) ? isReady(node) : !node.isUp())
