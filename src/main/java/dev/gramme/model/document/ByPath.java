@@ -26,7 +26,13 @@ final class ByPath<T> {
     ByPath(List<T> all, Function<T, String> pathOf, Predicate<T> isLive) {
         this.pathOf = pathOf;
         this.isLive = isLive;
-        all.forEach(this::add);
+        for (int first = 0, end = 0; first < all.size(); first = end) {
+            String path = pathOf.apply(all.get(first));
+            while (end < all.size() && pathOf.apply(all.get(end)).equals(path)) {
+                end++;
+            }
+            at(path).addAll(all.subList(first, end));
+        }
     }
 
     static ByPath<Part> ofParts(List<Part> parts) {

@@ -33,7 +33,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     static final Document EMPTY = new Document(CausalContext.EMPTY, List.of(), List.of(), RecentChanges.NONE);
 
     private static final Comparator<Part> BY_PATH =
-            Comparator.<Part, String>comparing(part -> part.leaf().path()).thenComparing(Part::compareInField);
+            (one, other) -> one.leaf().path().equals(other.leaf().path())
+                    ? one.compareInField(other)
+                    : one.leaf().path().compareTo(other.leaf().path());
 
     /** Why a client can't write back a document that it has read. */
     static final String OUTDATED = "the document has changed too often since the client read it: read it again, or"
@@ -65,7 +67,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * <p>Two corrections follow. If two nodes have applied the same retried change, only one copy of its results stays
      * ({@link RepeatedParts}). And an {@link UninformedWrite} is applied again, unless both documents already knew
      * everything that its client had read. {@link LateCopies} and {@link LateSettlement} take over the changes that
-     * have left the log.
+     * have left the log. See {@code docs/internals/merging-documents.md} for their order.
      */
     Document merge(Document other, ResentChanges resent) {
         if (other.context.isEmpty() || equals(other)) {
@@ -74,8 +76,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         if (context.isEmpty()) {
             return other;
         }
-        Document merged = RestoredParts.withTexts(corrected(other, resent), this, other);
-        return RestoredParts.withRewrittenFields(merged, this, other);
+        Document merged = corrected(other, resent).withTexts(this, other);
+        return LateSettlement.withRewrittenFields(merged, this, other);
     }
 
     private Document corrected(Document other, ResentChanges resent) {
@@ -95,6 +97,35 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             merged = new UninformedWrite(merged, write, copies).settled();
         }
         return late.joined(merged.withoutCopies(late.others(repeated)));
+    }
+
+    /**
+     * Gives a part that a correction has brought back its long text, of which it had kept only the {@linkplain
+     * Leaf#trace trace}. If no source shows that text any longer, the part stays removed.
+     */
+    private Document withTexts(Document... sources) {
+        if (parts.stream().noneMatch(Document::lacksText)) {
+            return this;
+        }
+        Map<Leaf, Leaf> texts = new HashMap<>();
+        Stream.of(sources)
+                .flatMap(source -> source.parts().stream())
+                .map(Part::leaf)
+                .filter(leaf -> !leaf.isHash())
+                .forEach(leaf -> texts.put(leaf.trace(), leaf));
+        List<Part> restored = new ArrayList<>(parts);
+        restored.replaceAll(part -> {
+            if (!lacksText(part)) {
+                return part;
+            }
+            Leaf leaf = texts.get(part.leaf());
+            return leaf == null ? part.removedBy(part.written()) : new Part(leaf, part.written());
+        });
+        return new Document(context, restored, tallies, changes);
+    }
+
+    private static boolean lacksText(Part part) {
+        return part.isLive() && part.leaf().isHash();
     }
 
     /** Returns the uninformed writes that one of the documents has yet to settle, and those that build on them. */
@@ -187,8 +218,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             } else {
                 Tally tally = order < 0 ? tallies.get(i) : other.tallies.get(j);
                 // Only one document has this tally. If the other has seen its last increment, it has dropped it.
-                if (!(order < 0 ? other : this).context.covers(tally.lastDot())) {
-                    merged.add(tally);
+                Document lacking = order < 0 ? other : this;
+                if (!lacking.context.covers(tally.lastDot())) {
+                    merged.add(tally.afterDropIn(lacking.context));
                 }
             }
             i += order <= 0 ? 1 : 0;
@@ -280,7 +312,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             return editor.done(known, recent);
         }
         Document edited = editor.done(known, changes);
-        return RestoredParts.withTexts(late.joined(edited.withoutCopies(repeated)), this, edited)
+        return late.joined(edited.withoutCopies(repeated))
+                .withTexts(this, edited)
                 .remembering(recent);
     }
 
@@ -304,6 +337,23 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     private ReadDocument readBy(CausalContext seen, List<List<Dot>> repeated) {
         CausalContext all = seen.join(changes.readBefore(seen));
         return new ReadDocument(parts, seen, all, changes.unsettledIn(seen), countedOnce(repeated, seen), Set.of());
+    }
+
+    /**
+     * Returns the last counter before this change with which its actor may have written the key; 0 if there is none.
+     *
+     * @param plain the key's values that are no part of the document
+     */
+    long counterBefore(Dot change, Stream<Dot> plain) {
+        long counter = (context.covers(change) ? changes.forgotten() : context).counterOf(change.actor());
+        if (context.covers(change)) {
+            Stream<Dot> written = parts.stream().map(part -> part.written().dot());
+            counter = Stream.concat(changes.dots(), Stream.concat(written, plain))
+                    .filter(dot -> dot.actor() == change.actor() && dot.counter() < change.counter())
+                    .mapToLong(Dot::counter)
+                    .reduce(counter, Math::max);
+        }
+        return Math.min(counter, change.counter() - 1);
     }
 
     /** Returns the document with a larger context, which also covers versions of the key that were no document. */

@@ -36,6 +36,18 @@ final class DocumentDecoder {
         return in.bytes("JSON");
     }
 
+    /** Whether the hash of an idempotency key occurs in the bytes, which is far cheaper to find out than decoding. */
+    static boolean mayRemember(Bytes bytes, long keyHash) {
+        long window = 0;
+        for (byte next : bytes.array()) {
+            window = window << Byte.SIZE | Byte.toUnsignedLong(next);
+            if (window == keyHash) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static void checkFormat(ByteReader in) {
         int format = in.u8("format of a document");
         if (format != DocumentEncoder.FORMAT && format != DocumentEncoder.FORMAT_OF_LISTS) {

@@ -78,9 +78,7 @@ final class DocumentEditor {
         // no other replica's copy can hold an increment that would be lost.
         tallies.within("")
                 .forEach(field ->
-                        field.removeIf(tally -> tally.actor() == stamp.dot().actor()
-                                && tally.isFullyReset()
-                                && forgotten.covers(tally.resets().getLast().by())));
+                        field.removeIf(tally -> tally.actor() == stamp.dot().actor() && tally.isObsolete(forgotten)));
         change.change().operations().forEach(this::apply);
         order(change.change().operations().stream()
                 .flatMap(operation ->
@@ -112,6 +110,7 @@ final class DocumentEditor {
         if (!changes.forgotten().equals(forgotten)) {
             allParts.removeIf(part -> part.isRemovedIn(changes.forgotten()));
             allTallies.replaceAll(tally -> tally.forgetting(changes.forgotten()));
+            DocumentLimits.dropObsolete(allTallies, changes.forgotten());
         }
         return Document.of(context, allParts, allTallies, changes);
     }

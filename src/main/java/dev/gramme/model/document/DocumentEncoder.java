@@ -1,7 +1,6 @@
 package dev.gramme.model.document;
 
 import dev.gramme.model.document.DocumentView.ShownTexts;
-import dev.gramme.model.document.Part.Removal;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.version.Bytes;
@@ -10,10 +9,10 @@ import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
 
 /**
  * Encodes a {@link Document} as the value that replicas store. The bytes are, in this order:
@@ -22,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the number of this format (1 byte), and the JSON that is shown, so that a read need not decode the rest;
  *   <li>its context, and the vector of the forgotten changes;
  *   <li>the actors of all dots (8 bytes each), to which the rest refers by index;
- *   <li>the changes that have written or removed a part: their times and dots;
+ *   <li>the changes that have written or removed a part: their times and dots. They are sorted by time, so that a
+ *       new change renumbers no others, and the bytes differ little from those of the previous version;
  *   <li>the parts: flags, path unless it is that of the part before, index of the change that wrote it, those of the
  *       ones that removed it, the index of an appended element, and its text or its place in the JSON;
  *   <li>the tallies;
@@ -55,18 +55,22 @@ final class DocumentEncoder {
 
     private final Document document;
     private final Map<Long, Integer> actors = new LinkedHashMap<>();
-    private final Map<Stamp, Integer> stamps = new LinkedHashMap<>();
+    private final List<Stamp> stamps;
     private final ByteWriter out;
     /** The time that was written last; the next one is written as a difference to it. */
     private long time;
-    /** The stamp that was looked up last. Neighbouring parts mostly have the same. */
-    private @Nullable Stamp last;
+    /** The index of the stamp that was looked up last. The next part mostly has the same one, or its successor. */
+    private int lastStampIndex;
 
-    private int lastIndex;
+    private long lastActor;
+    private int lastActorIndex = -1;
 
     private DocumentEncoder(Document document) {
         this.document = document;
-        this.out = new ByteWriter(1_024 + 40 * document.parts().size());
+        this.stamps = sortedStamps(document.parts());
+        this.out = new ByteWriter(1_024
+                + 40 * document.parts().size()
+                + 24 * document.changes().groups().size());
     }
 
     static Bytes encode(Document document) {
@@ -82,11 +86,9 @@ final class DocumentEncoder {
         ContextCodec.writeRanges(out, document.context());
         ContextCodec.writeContext(out, document.changes().forgotten().vector());
         List<RecentChanges.Group> groups = groupsWithMarker(document.changes());
-        collect();
-        groups.forEach(group -> collect(group.actor()));
+        collectActors(groups);
         out.list(actors.keySet(), out::int64);
-        last = null;
-        out.list(stamps.keySet(), stamp -> {
+        out.list(stamps, stamp -> {
             writeTime(stamp.time());
             writeDot(stamp.dot());
         });
@@ -107,51 +109,60 @@ final class DocumentEncoder {
                 new long[1],
                 new short[1],
                 CausalContext.EMPTY);
-        List<RecentChanges.Group> groups = new ArrayList<>(log.groups());
-        int found = Collections.binarySearch(groups, marker, RecentChanges.Group.ORDER);
-        groups.add(found < 0 ? -found - 1 : found + 1, marker);
-        return groups;
+        return log.inserting(marker);
     }
 
-    private void collect() {
+    private static List<Stamp> sortedStamps(List<Part> parts) {
+        Set<Stamp> distinct = new LinkedHashSet<>();
+        Stamp last = null;
+        for (Part part : parts) {
+            // Mostly the same change has written or removed the part before.
+            if (part.written() != last) {
+                last = part.written();
+                distinct.add(last);
+            }
+            for (int i = 0; i < part.removals().size(); i++) {
+                last = part.removals().get(i).by();
+                distinct.add(last);
+            }
+        }
+        List<Stamp> sorted = new ArrayList<>(distinct);
+        sorted.sort(null);
+        return sorted;
+    }
+
+    /** The log comes first, because a new actor appears at its end. */
+    private void collectActors(List<RecentChanges.Group> groups) {
+        groups.forEach(group -> indexOf(group.actor()));
+        stamps.forEach(stamp -> indexOf(stamp.dot().actor()));
         for (Part part : document.parts()) {
-            collect(part.written());
-            for (Removal removal : part.removals()) {
-                collect(removal.by());
-                collect(removal.written().actor());
+            if (isRemovedOtherwise(part)) {
+                part.removals().forEach(removal -> indexOf(removal.written().actor()));
             }
         }
         for (Tally tally : document.tallies()) {
-            collect(tally.actor());
-            tally.resets().forEach(reset -> collect(reset.by().actor()));
+            indexOf(tally.actor());
+            tally.resets().forEach(reset -> indexOf(reset.by().actor()));
         }
     }
 
-    private void collect(Stamp stamp) {
-        // Parts of one change mostly share the stamp.
-        if (stamp == last) {
-            return;
-        }
-        last = stamp;
-        if (stamps.putIfAbsent(stamp, stamps.size()) == null) {
-            collect(stamp.dot().actor());
-        }
-    }
-
-    private void collect(long actor) {
-        actors.putIfAbsent(actor, actors.size());
-    }
-
+    /** An unknown actor gets the next index. */
     private int indexOf(long actor) {
-        return Objects.requireNonNull(actors.get(actor));
+        if (lastActorIndex < 0 || actor != lastActor) {
+            lastActor = actor;
+            Integer known = actors.putIfAbsent(actor, actors.size());
+            lastActorIndex = known == null ? actors.size() - 1 : known;
+        }
+        return lastActorIndex;
     }
 
     private int indexOf(Stamp stamp) {
-        if (stamp != last) {
-            last = stamp;
-            lastIndex = Objects.requireNonNull(stamps.get(stamp));
+        if (stamps.get(lastStampIndex) != stamp) {
+            int next = lastStampIndex + 1;
+            lastStampIndex =
+                    next < stamps.size() && stamps.get(next) == stamp ? next : Collections.binarySearch(stamps, stamp);
         }
-        return lastIndex;
+        return lastStampIndex;
     }
 
     /** Writes the difference to the time before, which takes few bytes; with its sign in the lowest bit. */
@@ -172,10 +183,7 @@ final class DocumentEncoder {
         for (Part part : parts) {
             Leaf leaf = part.leaf();
             int place = shown.next(leaf.text());
-            boolean isRemovedOtherwise = !part.isLive()
-                    && part.removals().stream()
-                            .anyMatch(removal ->
-                                    !removal.written().equals(part.written().dot()));
+            boolean isRemovedOtherwise = isRemovedOtherwise(part);
             boolean isNewPath = !leaf.path().equals(path);
             path = leaf.path();
             out.u8((leaf.isElement() ? ELEMENT : 0)
@@ -189,7 +197,10 @@ final class DocumentEncoder {
             }
             out.count(indexOf(part.written()));
             if (!part.isLive()) {
-                out.list(part.removals(), removal -> out.count(indexOf(removal.by())));
+                out.count(part.removals().size());
+                for (int i = 0; i < part.removals().size(); i++) {
+                    out.count(indexOf(part.removals().get(i).by()));
+                }
             }
             if (isRemovedOtherwise) {
                 part.removals().forEach(removal -> writeDot(removal.written()));
@@ -203,6 +214,15 @@ final class DocumentEncoder {
                 out.count(place).count(leaf.text().length());
             }
         }
+    }
+
+    private static boolean isRemovedOtherwise(Part part) {
+        for (int i = 0; i < part.removals().size(); i++) {
+            if (!part.removals().get(i).written().equals(part.written().dot())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void writeTally(Tally tally) {
@@ -247,7 +267,11 @@ final class DocumentEncoder {
             out.u8(group.digests()[i] >> 8).u8(group.digests()[i]);
             counter = group.counters()[i];
         }
-        ContextCodec.writeContext(out, group.read());
-        ContextCodec.writeRanges(out, group.read());
+        if (group.isUninformed()) {
+            ContextCodec.writeContext(out, group.read());
+            ContextCodec.writeRanges(out, group.read());
+        } else {
+            out.count(0).count(0);
+        }
     }
 }

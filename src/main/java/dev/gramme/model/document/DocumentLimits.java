@@ -2,6 +2,7 @@ package dev.gramme.model.document;
 
 import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +26,17 @@ final class DocumentLimits {
     static final int MAX_HISTORY_BYTES = 1 << 20;
     /** The encoded document. The versions of three coordinators fit into one frame of the transport together. */
     static final int MAX_STORED_BYTES = 4 << 20;
+
+    /** A document keeps the tallies of removed numbers for this many actors, and up to this size. */
+    private static final int MAX_OBSOLETE_ACTORS = 8;
+
+    private static final int MAX_OBSOLETE_BYTES = 256 << 10;
+
+    /** Roughly, without its path. */
+    private static final int TALLY_BYTES = 24;
+
+    /** Each save adds a range to its writer's context if another client has written since the last one. */
+    private static final int MAX_CONTEXT_RANGES = 128;
 
     /** Below both of these lengths, a document stays far from the limits of {@link JsonReader}. */
     private static final int SHORT_PATH = 40;
@@ -62,6 +74,22 @@ final class DocumentLimits {
         return encoded;
     }
 
+    /**
+     * Drops the tallies of removed numbers once they pile up, as they do when crashes end their actors. A few stay,
+     * because an actor that is only cut off may still add to its copy: see {@link Tally#afterDropIn}.
+     */
+    static void dropObsolete(List<Tally> tallies, CausalContext forgotten) {
+        List<Tally> obsolete =
+                tallies.stream().filter(tally -> tally.isObsolete(forgotten)).toList();
+        long actors = obsolete.stream().map(Tally::actor).distinct().count();
+        long bytes = obsolete.stream()
+                .mapToLong(tally -> TALLY_BYTES + tally.path().length())
+                .sum();
+        if (actors > MAX_OBSOLETE_ACTORS || bytes > MAX_OBSOLETE_BYTES) {
+            tallies.removeIf(tally -> tally.isObsolete(forgotten));
+        }
+    }
+
     /** @throws RefusedChangeException if the document is larger than its limits */
     static void check(Encoded encoded) {
         Document document = encoded.document;
@@ -73,8 +101,10 @@ final class DocumentLimits {
                     + " bytes of JSON; the limit is " + MAX_JSON_BYTES + WHAT_TO_DO);
         }
         if (encoded.bytes.size() > MAX_STORED_BYTES) {
-            throw new RefusedChangeException("the document would take " + encoded.bytes.size()
-                    + " bytes with its paths and hidden values; the limit is " + MAX_STORED_BYTES + WHAT_TO_DO);
+            throw new RefusedChangeException(
+                    "the document would take " + encoded.bytes.size()
+                            + " bytes with its paths and hidden values; the limit is " + MAX_STORED_BYTES + WHAT_TO_DO
+                            + ". Counters grow with each crash of an owner; to shrink them, delete the document and write it again");
         }
         if (document.parts().stream().anyMatch(part -> part.isLive() && mayBeDeep(part.leaf()))
                 || document.tallies().stream().anyMatch(tally -> tally.path().length() > SHORT_PATH)) {
@@ -95,6 +125,14 @@ final class DocumentLimits {
             }
         } catch (RefusedChangeException e) {
             throw new RefusedChangeException("the document would be unreadable: " + e.getMessage());
+        }
+    }
+
+    /** @throws RefusedChangeException if the client must read again, because its context has grown too long */
+    static void checkContext(Change change, CausalContext seen, CausalContext current) {
+        if (change.isWhole()
+                && seen.ranges().size() > MAX_CONTEXT_RANGES + current.ranges().size()) {
+            throw new RefusedChangeException(Document.OUTDATED);
         }
     }
 

@@ -6,6 +6,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.DotRange;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.RetryWindow;
@@ -171,7 +172,12 @@ public final class DocumentState {
 
     /** Whether the state has a document that remembers an earlier attempt of the change. */
     public static boolean remembers(VersionSet state, Action change) {
-        return state.siblings().stream().anyMatch(DocumentState::isDocument)
+        long keyHash = keyHash(change);
+        boolean isResent = ResentChanges.of(state).find(keyHash) != null;
+        return state.siblings().stream()
+                        .filter(DocumentState::isDocument)
+                        .anyMatch(one -> isResent
+                                || DocumentDecoder.mayRemember(one.content().value(), keyHash))
                 && of(state).find(change) != null;
     }
 
@@ -191,6 +197,15 @@ public final class DocumentState {
         return found == null
                 ? null
                 : new Attempt(found.stamp().dot(), found.stamp().time(), found.digest() != digest(change));
+    }
+
+    /**
+     * Returns a client's context after its change, which is this document's next one or an earlier attempt. It also
+     * covers the counters that the actor has spent on other keys, so a sole writer's context stays a vector.
+     */
+    public CausalContext writerContext(CausalContext seen, Dot change) {
+        long previous = document.counterBefore(change, plain.stream().map(Version::dot));
+        return seen.withRanges(List.of(new DotRange(change.actor(), previous + 1, change.counter())));
     }
 
     /** Returns the entry by which the key can remember a resent change; null if the document does not know it. */
@@ -268,6 +283,7 @@ public final class DocumentState {
         if (change.isReadModifyWrite() && !seen.isEmpty() && !before.changes().canReconstruct(seen, state.context())) {
             throw new RefusedChangeException(Document.OUTDATED);
         }
+        DocumentLimits.checkContext(change, seen, state.context());
         DocumentLimits.Encoded after = DocumentLimits.withShortHistory(
                 before.with(changes, seen, group(asked, time), ResentChanges.of(state), window, wallMillis));
         if (!changes.stream().allMatch(one -> one.change().onlyRemoves())) {

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,29 +20,9 @@ final class LateParts {
     private final List<Source> sources;
     private final Source merged;
 
-    /** A document with its parts by their fields, and by their {@linkplain RepeatedParts#place places}. */
-    private record Source(
-            Document document, ByPath<Tally> tallies, Map<String, List<Part>> byPath, Map<Leaf, List<Part>> byPlace) {
+    private record Source(Document document, ByPath<Tally> tallies, Places parts) {
         static Source of(Document document) {
-            return new Source(
-                    document,
-                    ByPath.ofTallies(document.tallies()),
-                    document.parts().stream()
-                            .collect(Collectors.groupingBy(part -> part.leaf().path())),
-                    document.parts().stream().collect(Collectors.groupingBy(part -> RepeatedParts.place(part.leaf()))));
-        }
-
-        /** Returns the parts of the leaf's field, apart from other elements. An array may be a value or elements. */
-        Stream<Part> rivalsOf(Leaf leaf) {
-            return switch (leaf.kind()) {
-                case VALUE -> byPath.getOrDefault(leaf.path(), List.of()).stream();
-                case ELEMENT -> Stream.concat(inPlaceOf(leaf), inPlaceOf(Leaf.value(leaf.path(), "")));
-                case APPENDED -> inPlaceOf(leaf);
-            };
-        }
-
-        Stream<Part> inPlaceOf(Leaf leaf) {
-            return byPlace.getOrDefault(RepeatedParts.place(leaf), List.of()).stream();
+            return new Source(document, ByPath.ofTallies(document.tallies()), Places.of(document.parts()));
         }
     }
 
@@ -86,7 +64,8 @@ final class LateParts {
         if (dots == null || source.document.context().covers(part.written().dot())) {
             return null;
         }
-        List<Part> twins = source.rivalsOf(part.leaf())
+        List<Part> twins = source.parts
+                .rivalsOf(part.leaf())
                 .filter(other -> dots.contains(other.written().dot()))
                 .toList();
         if (twins.stream().anyMatch(Part::isLive)) {
@@ -97,8 +76,18 @@ final class LateParts {
                 .filter(removal -> !dots.contains(removal.by().dot()))
                 .distinct()
                 .toList();
+        if (!removals.isEmpty() && removals.stream().allMatch(removal -> wasOnlyRewritten(part, removal.by()))) {
+            return null;
+        }
         boolean isForgotten = dots.stream().anyMatch(source.document.changes().forgotten()::covers);
         return removals.isEmpty() && !isForgotten ? null : new Removed(source, removals);
+    }
+
+    /** Whether this change is an {@link UninformedWrite} whose client has turned out to have kept the part. */
+    private boolean wasOnlyRewritten(Part part, Stamp change) {
+        return merged.parts
+                .rivalsOf(part.leaf())
+                .anyMatch(own -> own.written().equals(change) && own.isRemovedBy(change));
     }
 
     /**
@@ -110,7 +99,8 @@ final class LateParts {
         if (part.leaf().isAppended()) {
             return false;
         }
-        return source.rivalsOf(part.leaf())
+        return source.parts
+                        .rivalsOf(part.leaf())
                         .anyMatch(shown ->
                                 shown.isLive() && !staying.contains(shown.leaf()) && mayHaveReplaced(part, shown))
                 || merged.tallies.at(part.leaf().path()).stream()
@@ -122,7 +112,8 @@ final class LateParts {
     /** The removal itself may be forgotten, or may have hit another copy of the rival. */
     private boolean mayHaveReplaced(Part part, Part rival) {
         return rival.written().compareTo(part.written()) < 0
-                || merged.inPlaceOf(rival.leaf())
+                || merged.parts
+                        .inPlaceOf(rival.leaf())
                         .anyMatch(other -> other.isRemovedBy(part.written())
                                 && other.leaf().equals(rival.leaf().trace()));
     }

@@ -4,19 +4,22 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares a document for a merge when the history that would settle an {@link UninformedWrite} is forgotten. A write
- * that has left the log replaces whatever its client had read and this document has never received. But if the other
- * document has settled a write and withdrawn a rewritten number, that number's increments count again. {@link
- * RestoredParts} does the same for its original value.
+ * Corrects a merge when the history that would settle an {@link UninformedWrite} is forgotten. A write that has left
+ * the log replaces whatever its client had read and this document has never received. But if the other document has
+ * settled the write and withdrawn a rewritten field, the original counts again: its increments before the merge
+ * ({@link #prepared}), and its parts afterwards ({@link #withRewrittenFields}).
  */
 final class LateSettlement {
     private final Document own;
@@ -125,5 +128,80 @@ final class LateSettlement {
                         || (own.changes().forgotten().covers(reset.by())
                                 && originals.covers(last)
                                 && !staying.contains(theirs.path())));
+    }
+
+    /**
+     * Keeps the fields that both sources show and no client is known to have removed. One source may show a field as
+     * an {@link UninformedWrite} has rewritten it, while the other has withdrawn that part in favour of the original,
+     * or of another rewritten one. Each has then removed what the other shows, and the older part stays.
+     */
+    static Document withRewrittenFields(Document merged, Document one, Document other) {
+        RecentChanges log = merged.changes();
+        Set<Dot> uninformed = log.forgotten().isEmpty() ? Set.of() : log.uninformed();
+        if (uninformed.isEmpty()) {
+            return merged;
+        }
+        Map<Dot, CausalContext> reads = Stream.concat(shown(one), shown(other))
+                .map(part -> part.written().dot())
+                .filter(uninformed::contains)
+                .distinct()
+                .collect(Collectors.toMap(dot -> dot, dot -> log.readBefore(CausalContext.EMPTY.withDot(dot))));
+        if (reads.isEmpty()) {
+            return merged;
+        }
+        Map<Part.Id, Part> parts = new LinkedHashMap<>();
+        merged.parts().forEach(part -> parts.put(part.id(), part));
+        Places shown = Places.of(shown(merged).toList());
+        List<Part> lostOfOne = lost(one, parts, shown, log);
+        List<Part> lostOfOther = lost(other, parts, shown, log);
+        ByPath<Tally> tallies = ByPath.ofTallies(merged.tallies());
+        for (Part part : Stream.concat(
+                        olderParts(lostOfOne, lostOfOther, reads, log), olderParts(lostOfOther, lostOfOne, reads, log))
+                .toList()) {
+            CausalContext read = reads.getOrDefault(part.written().dot(), CausalContext.EMPTY);
+            // A rewritten number includes the increments that its client had read, which must not count twice.
+            if (tallies.at(part.leaf().path()).stream().noneMatch(tally -> tally.keepsSomeOf(read))) {
+                parts.put(part.id(), part);
+            }
+        }
+        return Document.of(merged.context(), List.copyOf(parts.values()), merged.tallies(), log);
+    }
+
+    private static Stream<Part> shown(Document document) {
+        return document.parts().stream()
+                .filter(part -> part.isLive() && !part.leaf().isAppended());
+    }
+
+    /** Returns the source's parts whose place the merge has emptied, unless a client has removed them. */
+    private static List<Part> lost(Document source, Map<Part.Id, Part> merged, Places shown, RecentChanges log) {
+        Set<Dot> uninformed = log.uninformed();
+        return shown(source)
+                .filter(part -> shown.rivalsOf(part.leaf()).findAny().isEmpty())
+                .filter(part -> merged.getOrDefault(part.id(), part).removals().stream()
+                        .map(removal -> removal.by().dot())
+                        .allMatch(by -> uninformed.contains(by)
+                                && (log.forgotten().covers(by)
+                                        || merged.containsKey(
+                                                new Part.Id(part.leaf().trace(), by)))))
+                .toList();
+    }
+
+    /**
+     * Returns the parts that a rewritten rival has displaced. A pair counts only if some history is forgotten that
+     * one of its writes needs. Otherwise both were settled exactly, and a client has removed their original.
+     *
+     * @param reads by uninformed write, all that its client had read
+     */
+    private static Stream<Part> olderParts(
+            List<Part> parts, List<Part> others, Map<Dot, CausalContext> reads, RecentChanges log) {
+        Predicate<Part> isRewritten = part -> reads.containsKey(part.written().dot());
+        Predicate<Part> isLate =
+                part -> reads.get(part.written().dot()) instanceof CausalContext read && !read.covers(log.forgotten());
+        Places rivals = Places.of(others.stream().filter(isRewritten).toList());
+        return parts.stream()
+                .filter(part -> rivals.rivalsOf(part.leaf())
+                        .filter(rival -> isLate.test(part) || isLate.test(rival))
+                        .anyMatch(rival ->
+                                !isRewritten.test(part) || part.written().compareTo(rival.written()) <= 0));
     }
 }

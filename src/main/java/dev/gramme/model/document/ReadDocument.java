@@ -54,7 +54,11 @@ record ReadDocument(
         CausalContext known = direct.covers(written) ? direct : seen;
         return known.covers(written)
                 && (ignored.isEmpty() || !ignored.contains(part.id()))
-                && !part.withoutRemovals(removal -> cameLater(removal, part)).isRemovedIn(known);
+                && !(unsettled.isEmpty()
+                                ? part
+                                : part.withoutRemovals(
+                                        removal -> cameLater(removal, part) || wasPassedOnLater(removal, part)))
+                        .isRemovedIn(known);
     }
 
     /** Whether an unsettled write has made this removal only when it was carried out again. */
@@ -64,6 +68,27 @@ record ReadDocument(
                 && (removal.by().equals(part.written())
                         || !replaced.covers(removal.written())
                                 && direct.covers(part.written().dot()));
+    }
+
+    /**
+     * Whether the removal hit an unsettled write's copy of the part, and reached the part only when that write was
+     * settled. Until then the client saw the part, because its node did not know that the write replaces it.
+     */
+    private boolean wasPassedOnLater(Removal removal, Part part) {
+        Dot written = part.written().dot();
+        return unsettled.get(removal.written()) instanceof CausalContext replaced
+                && direct.covers(written)
+                && !replaced.covers(written)
+                && !unsettled.containsKey(written);
+    }
+
+    /** The same for a reset, which {@link UninformedWrite} notes on its copy of the number. */
+    private static boolean wasPassedOnLater(Tally.Reset reset, Tally tally, ByPath<Part> copies) {
+        return copies.at(tally.path()).stream()
+                .flatMap(copy -> copy.removals().stream())
+                .anyMatch(note -> note.by().dot().equals(reset.by())
+                        && note.written()
+                                .equals(new Dot(tally.actor(), reset.upTo().counter())));
     }
 
     /**
@@ -86,8 +111,12 @@ record ReadDocument(
         Map<String, String> values = new HashMap<>();
         latest.forEach((path, part) -> values.put(path, comparable(part.leaf())));
         Map<String, BigDecimal> sums = new HashMap<>();
+        ByPath<Part> copies = ByPath.ofParts(allParts.stream()
+                .filter(part -> unsettled.containsKey(part.written().dot()))
+                .toList());
         for (Tally tally : tallies) {
-            BigDecimal amount = tally.amountReadIn(unsettled.isEmpty() ? seen : direct, unsettled);
+            BigDecimal amount = tally.withoutResets(reset -> wasPassedOnLater(reset, tally, copies))
+                    .amountReadIn(unsettled.isEmpty() ? seen : direct, unsettled);
             if (amount != null) {
                 sums.merge(tally.path(), amount, BigDecimal::add);
             }

@@ -7,6 +7,7 @@ import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,12 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
     static final int MAX_REWRITES = 16;
     static final long HOUR_MILLIS = 3_600_000;
 
+    /**
+     * A log drops changes only when one is due for this many that stay. Dropping one renumbers the rest of the encoded
+     * history, which must then be logged and sent again.
+     */
+    private static final int KEPT_PER_DROPPED = 16;
+
     static final RecentChanges NONE = new RecentChanges(List.of(), CausalContext.EMPTY, 0);
 
     /**
@@ -58,6 +67,10 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
 
         int size() {
             return counters.length;
+        }
+
+        long ageMillis(long wallMillis) {
+            return wallMillis - HybridLogicalClock.millis(time);
         }
 
         boolean isUninformed() {
@@ -115,8 +128,16 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
 
     /** Adds a group, and drops the earlier ones that the document need not remember any longer. */
     RecentChanges with(Group group, RetryWindow window, long wallMillis, Predicate<Group> isRewrite) {
-        RecentChanges all = union(new RecentChanges(List.of(group), CausalContext.EMPTY, 0));
+        RecentChanges all = new RecentChanges(inserting(group), forgotten, droppedTime);
         return all.latest(all.groupsToKeep(group, window, wallMillis), isRewrite);
+    }
+
+    /** Returns the groups with one more, in order. */
+    List<Group> inserting(Group group) {
+        List<Group> all = new ArrayList<>(groups);
+        int found = Collections.binarySearch(all, group, Group.ORDER);
+        all.add(found < 0 ? -found - 1 : found + 1, group);
+        return all;
     }
 
     /** Whether some replica has dropped the history of the group, although the group itself is still listed. */
@@ -222,6 +243,10 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
         return repeated;
     }
 
+    Stream<Dot> dots() {
+        return groups.stream().flatMap(group -> IntStream.range(0, group.size()).mapToObj(group::dot));
+    }
+
     /** Returns the dots of all uninformed writes. */
     Set<Dot> uninformed() {
         return groups.stream()
@@ -266,12 +291,20 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
     }
 
     private int groupsToKeep(Group added, RetryWindow window, long wallMillis) {
-        int left = groups.stream().mapToInt(Group::size).sum();
-        int dropped = 0;
-        while (!groups.get(dropped).equals(added) && !isKept(groups.get(dropped), left, window, wallMillis)) {
-            left -= groups.get(dropped++).size();
+        int all = 0;
+        for (Group group : groups) {
+            all += group.size();
         }
-        return groups.size() - dropped;
+        int left = all;
+        int dropped = 0;
+        boolean isAnyOverdue = false;
+        while (!groups.get(dropped).equals(added) && !isKept(groups.get(dropped), left, window, wallMillis)) {
+            Group due = groups.get(dropped++);
+            left -= due.size();
+            // After a day, the idempotency key may be used again.
+            isAnyOverdue |= due.keyHashes[0] != 0 && due.ageMillis(wallMillis) > RetryWindow.DAY_MILLIS;
+        }
+        return isAnyOverdue || (all - left) * KEPT_PER_DROPPED >= left ? groups.size() - dropped : groups.size();
     }
 
     /** Returns only the latest {@code kept} groups, after the entries of the uninformed writes that outlive the log. */
@@ -294,7 +327,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
 
     /** @param left the number of changes from this group on */
     private static boolean isKept(Group group, int left, RetryWindow window, long wallMillis) {
-        long age = wallMillis - HybridLogicalClock.millis(group.time);
+        long age = group.ageMillis(wallMillis);
         return left <= window.documentChanges()
                 && (age <= HOUR_MILLIS || (age <= RetryWindow.DAY_MILLIS && left <= MIN_CHANGES));
     }

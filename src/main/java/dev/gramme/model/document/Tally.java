@@ -92,6 +92,23 @@ record Tally(
         return resetPoint().counter() == total.counter();
     }
 
+    /** Whether all of it was replaced or removed, by a change that has left the log. */
+    boolean isObsolete(CausalContext forgottenChanges) {
+        return isFullyReset() && forgottenChanges.covers(resets.getLast().by());
+    }
+
+    /**
+     * Resets the increments that a document has seen although it lacks this tally: it has dropped its {@linkplain
+     * #isObsolete obsolete} copy. The last of them stands for the forgotten removal. If their sum is forgotten here,
+     * they count again.
+     */
+    Tally afterDropIn(CausalContext seen) {
+        Point removed = lastKnownIn(seen);
+        return removed.counter() > resetPoint().counter()
+                ? resetBy(new Dot(actor, removed.counter()), seen, removed)
+                : this;
+    }
+
     /** Whether it adds something to the number that readers see, even if that is zero. */
     boolean isLive() {
         return isCounted(resetPoint(), total);

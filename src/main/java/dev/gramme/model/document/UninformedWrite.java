@@ -2,6 +2,7 @@ package dev.gramme.model.document;
 
 import dev.gramme.model.document.Part.Removal;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -192,20 +193,37 @@ final class UninformedWrite {
         ByPath<Tally> tallies = ByPath.ofTallies(after.tallies());
         for (Part unchanged : before.values()) {
             String path = unchanged.leaf().path();
+            Part withdrawn = unchanged.removedBy(stamp);
             for (Removal removal : unchanged.removals()) {
                 if (!repeated.isSameChange(removal.by(), stamp)) {
                     parts.at(path)
                             .replaceAll(part -> isSame(part.leaf(), unchanged.leaf()) && read.contains(part)
                                     ? part.with(new Removal(removal.by(), stamp.dot()))
                                     : part);
-                    tallies.at(path)
-                            .replaceAll(tally ->
-                                    tally.resetBy(removal.by().dot(), read.seen(), tally.lastKnownIn(read.seen())));
+                    withdrawn = resetOriginals(withdrawn, removal.by(), tallies.at(path), read.seen());
                 }
             }
-            parts.add(unchanged.removedBy(stamp));
+            parts.add(withdrawn);
         }
         return Document.of(after.context(), parts.toList(), tallies.toList(), after.changes());
+    }
+
+    /**
+     * Passes the removal of a rewritten number on to the tallies that it stood for. If the client had read them only
+     * through another uninformed write, they were still shown after that removal. The returned copy of the number
+     * notes this for {@link ReadDocument}, as a removal that names the last increment.
+     */
+    private Part resetOriginals(Part number, Stamp removal, List<Tally> originals, CausalContext seen) {
+        Part noted = number;
+        for (int i = 0; i < originals.size(); i++) {
+            Tally tally = originals.get(i);
+            Tally.Point last = tally.lastKnownIn(seen);
+            originals.set(i, tally.resetBy(removal.dot(), seen, last));
+            if (!originals.get(i).equals(tally) && last.counter() > write.read().contiguousCounterOf(tally.actor())) {
+                noted = noted.with(new Removal(removal, new Dot(tally.actor(), last.counter())));
+            }
+        }
+        return noted;
     }
 
     private static boolean isSame(Leaf one, Leaf other) {

@@ -41,7 +41,7 @@
  * It then rewrites every field, and the write is carried out again when the rest becomes known ({@link
  * UninformedWrite}). A list that it has rewritten stays rewritten, because {@link WrittenLists} would need the texts of
  * elements that the write has removed. If the history has been forgotten by then, the fields stay rewritten, but none
- * is lost ({@link LateSettlement}, {@link RestoredParts}).
+ * is lost ({@link LateSettlement}).
  *
  * <h2>Expiry</h2>
  *

@@ -44,6 +44,9 @@ public final class ContextCodec {
     /** Returns {@code vector} with the ranges that are read. */
     public static CausalContext readRanges(ByteReader in, CausalContext vector) {
         int size = in.items("ranges of dots", MIN_RANGE_BYTES);
+        if (size == 0) {
+            return vector;
+        }
         List<DotRange> ranges = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
             long actor = in.int64("a range's actor");
@@ -94,6 +97,9 @@ public final class ContextCodec {
 
     public static CausalContext readContext(ByteReader in) {
         int size = in.items("context entries", MIN_ENTRY_BYTES);
+        if (size == 0) {
+            return CausalContext.EMPTY;
+        }
         long[] actors = new long[size];
         long[] counters = new long[size];
         for (int i = 0; i < size; i++) {

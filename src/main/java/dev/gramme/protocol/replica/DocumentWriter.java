@@ -75,7 +75,7 @@ final class DocumentWriter {
         }
         // All changes are retries, so the answer names the earlier attempt and the document stays as it is.
         VersionSet after = rememberingResent(before, commands, document, event);
-        CausalContext context = commands.getLast().seen().withDot(earlier.dot());
+        CausalContext context = document.writerContext(commands.getLast().seen(), earlier.dot());
         return new VersionWriter.NewState(after, earlier.dot(), earlier.time(), context, document.expiresMillis());
     }
 
@@ -105,8 +105,8 @@ final class DocumentWriter {
                 .put(replaced, version);
         VersionSet after = rememberingResent(written, commands, changed, event);
         decoded.add(version, changed);
-        // The client has replaced all that it has seen beyond the vector.
-        CausalContext context = seen.vector().withDot(dot);
+        // The counters just before a shared version's dot belong to the changes of other clients.
+        CausalContext context = fresh.size() == 1 ? document.writerContext(seen, dot) : seen.withDot(dot);
         return new VersionWriter.NewState(after, dot, time, context, content.expiresMillis());
     }
 

@@ -18,6 +18,10 @@ final class TestReplica {
     private long counter;
     VersionSet state = VersionSet.EMPTY;
     RetryWindow window = RetryWindow.DEFAULT;
+    /** More than 1 if the actor also writes other keys. */
+    int counterStep = 1;
+    /** The context that the client of the latest change has got. */
+    CausalContext answeredContext = CausalContext.EMPTY;
 
     /** The time of all replicas, in milliseconds. Each change takes one. */
     static final class Time {
@@ -29,6 +33,15 @@ final class TestReplica {
     TestReplica(long actor, Time time) {
         this.actor = actor;
         this.time = time;
+    }
+
+    TestReplica copy() {
+        TestReplica copy = new TestReplica(actor, time);
+        copy.counter = counter;
+        copy.counterStep = counterStep;
+        copy.state = state;
+        copy.window = window;
+        return copy;
     }
 
     /** Reads the document as JSON; "absent" if there is none. */
@@ -78,12 +91,13 @@ final class TestReplica {
         if (before.find(asked) != null) {
             return;
         }
-        counter++;
+        counter += counterStep;
         time.wallMillis++;
         Dot dot = new Dot(actor, counter);
         long now = HybridLogicalClock.firstOf(time.wallMillis);
         Content content = before.with(List.of(new DocumentState.Asked(dot, asked)), seen, now, window, time.wallMillis)
                 .content();
+        answeredContext = before.writerContext(seen, dot);
         CausalContext replaced = before.replacedBy(asked, seen, time.wallMillis);
         state = state.rememberingResent(before.mergedCopies()).put(replaced, new Version(dot, now, content));
     }
