@@ -1,14 +1,11 @@
 package dev.gramme.storage;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LoggedDelta;
@@ -24,11 +21,11 @@ import java.util.TreeMap;
  * Restores the memtables after a crash, from the mutations that {@link LogRecovery} reads. Mutations before the first
  * segment that their file needs are skipped. Both {@code replay} methods return whether they applied anything.
  *
- * <p>For a large strong key, the log may hold only a delta, which can't be applied unless the key's state is its base.
+ * <p>For a large state, the log may hold only a delta, which can't be applied unless the key's state is its base.
  * That is harmless if the stored state is already as new, because a checkpoint writes the newest states while the log
  * goes on; if the log later has a whole state of the key, or drops the partition; or if the key was deleted and its
  * tombstone purged. Otherwise a write is lost, and {@link #partitionsWithLostBases} reports the partition, so that it
- * is rebuilt. The ballots in the {@link Register} show which of two states is later.
+ * is rebuilt.
  */
 final class LogReplay implements LogRecovery.Replay {
     private final StateStore states;
@@ -37,8 +34,8 @@ final class LogReplay implements LogRecovery.Replay {
     /** {@link #needed} numbers the files: 0 to Q - 1 for the partitions, and this number, Q, for the hints. */
     private final int hintFile;
 
-    /** By partition and key, the promised ballot of the latest delta that is neither applied nor superseded. */
-    private final SortedMap<Integer, Map<Key, Ballot>> unapplied = new TreeMap<>();
+    /** By partition and key, the time of the latest delta that is neither applied nor superseded. */
+    private final SortedMap<Integer, Map<Key, Long>> unapplied = new TreeMap<>();
 
     /** By partition, the failure that kept a base from being read from its file. */
     private final Map<Integer, StoreBrokenException> unreadable = new HashMap<>();
@@ -56,7 +53,7 @@ final class LogReplay implements LogRecovery.Replay {
             return false;
         }
         // A later state of the key, or a drop of the partition, supersedes a delta that could not be applied.
-        Map<Key, Ballot> keys = unapplied.get(mutation.partition());
+        Map<Key, Long> keys = unapplied.get(mutation.partition());
         if (keys != null && mutation instanceof Mutation.SetState set) {
             keys.remove(set.key());
         } else if (mutation instanceof Mutation.DropPartition || mutation instanceof Mutation.QuarantinePartition) {
@@ -75,10 +72,10 @@ final class LogReplay implements LogRecovery.Replay {
         if (StateDeltas.apply(logged.delta(), held) instanceof VersionSet state) {
             return replay(segment, new Mutation.SetState(partition, logged.key(), state));
         }
-        if (!isAhead(Register.of(held), logged.delta())) {
+        if (!logged.delta().isSupersededBy(held)) {
             unapplied
                     .computeIfAbsent(partition, first -> new HashMap<>())
-                    .put(logged.key(), logged.delta().promised());
+                    .put(logged.key(), logged.delta().time());
         }
         return false;
     }
@@ -97,16 +94,6 @@ final class LogReplay implements LogRecovery.Replay {
             case Mutation.PromiseFence promise -> promise.partition();
             case Mutation.Barrier barrier -> barrier.partition();
         };
-    }
-
-    /**
-     * Whether the stored state is at least as late as the delta's result. The promised ballots are compared first,
-     * because a key that was purged may have a new promise, and nothing accepted.
-     */
-    private static boolean isAhead(Register held, StateDelta delta) {
-        return held.promised().isAbove(delta.promised())
-                || (held.promised().equals(delta.promised())
-                        && !delta.accepted().isAbove(held.accepted()));
     }
 
     /**
@@ -148,14 +135,14 @@ final class LogReplay implements LogRecovery.Replay {
     }
 
     /**
-     * Whether the key is absent because a purge removed it after the time in this ballot. The log may lack the purge,
+     * Whether the key is absent because a purge removed it after this hybrid logical time. The log may lack the purge,
      * but the last checkpoint has saved its fence, which contains a time before which all purged tombstones were
      * written. If damage removed the key instead, the partition is marked incomplete already.
      */
-    private boolean isPurged(int partition, Key key, Ballot promised) {
+    private boolean isPurged(int partition, Key key, long time) {
         PurgeFence fence = states.purgedFence(partition);
         return !fence.isNone()
-                && HybridLogicalClock.millis(promised.time()) <= fence.millis()
+                && HybridLogicalClock.millis(time) <= fence.millis()
                 && read(partition, key).register() == null;
     }
 }

@@ -244,6 +244,7 @@ final class EffectRunner {
     private void persist(int loop, DataEffect.Persist persist) {
         boolean mustDiscard = false;
         for (Mutation mutation : persist.mutations()) {
+            cluster.acknowledgements().written(mutation);
             if (mutation instanceof Mutation.PromiseFence promise && missedPurgeWhileRemoved(promise.partition())) {
                 mustDiscard = true;
                 cluster.history()

@@ -55,6 +55,12 @@ public enum RareCase {
     BULK_DELETE_CANCELLED,
     /** A document had dozens of actors and forgotten changes when the faults began. */
     DOCUMENT_AGED,
+    /** An owner rebuilt a document from a delta. */
+    DELTA_APPLIED,
+    /** An owner lacked the base of a document's delta. */
+    DELTA_LACKED_BASE,
+    /** A client wrote a document back twice in a row with the contexts that its writes had returned. */
+    DOCUMENT_SAVED_WITHOUT_READS,
     /** Members returned after their removal from the ring. */
     REMOVED_MEMBERS_RETURNED,
     /** A member returned after its eviction had completed. */

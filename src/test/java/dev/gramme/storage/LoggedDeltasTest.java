@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.gramme.model.document.GrowingDocument;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
@@ -37,14 +38,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Votes on a large strong key, and what a start after a crash makes of their deltas. */
+/** Votes on a large strong key or changes of a document, and what a start after a crash makes of their deltas. */
+@ParameterizedClass
+@ValueSource(booleans = {false, true})
 class LoggedDeltasTest {
     private static final int PARTITION = 1;
     private static final Key KEY = Fixture.key(PARTITION);
-    private static final long BALLOT_MILLIS = 1_800_000_000_000L;
+    private static final long WRITE_MILLIS = 1_800_000_000_000L;
     private static final Version VALUE = Fixture.state(new Dot(1, 1), Fixture.randomBytes(new Random(1), 20_000))
             .siblings()
             .getFirst();
@@ -53,6 +58,9 @@ class LoggedDeltasTest {
 
     @TempDir
     private Path directory;
+
+    @Parameter
+    private boolean isDocument;
 
     private NodeStorage storage;
 
@@ -72,16 +80,19 @@ class LoggedDeltasTest {
         storage = NodeStorage.open(Fixture.segments(Fixture.settings(directory), 1 << 20, 1 << 20), disk);
     }
 
-    private static VersionSet state(int step) {
+    private VersionSet state(int step) {
+        if (isDocument) {
+            return step == 0 ? VersionSet.EMPTY : GrowingDocument.next(state(step - 1), step, WRITE_MILLIS);
+        }
         return state(step, VALUE);
     }
 
     private static VersionSet state(int step, Version value) {
         return Register.proposed(
-                new Ballot(HybridLogicalClock.firstOf(BALLOT_MILLIS), 7, step), value, Bytes.EMPTY, null, Bytes.EMPTY);
+                new Ballot(HybridLogicalClock.firstOf(WRITE_MILLIS), 7, step), value, Bytes.EMPTY, null, Bytes.EMPTY);
     }
 
-    private static Mutation vote(int step) {
+    private Mutation vote(int step) {
         return new Mutation.SetState(PARTITION, KEY, state(step), StateDeltas.between(state(step - 1), state(step)));
     }
 
@@ -120,12 +131,15 @@ class LoggedDeltasTest {
         storage.checkpoint();
         logOnly(vote(2));
         recovers(state(3));
+        assertThat(Register.of(state(3)).promised())
+                .as("version 0.7 goes by the ballots alone")
+                .isGreaterThan(StateDeltas.between(state(1), state(2)).promised());
     }
 
     @Test
     void a_key_that_the_file_has_purged_since_is_no_loss() {
         Fixture.persistNow(storage, vote(2));
-        PurgeFence fence = PurgeFence.NONE.next(BALLOT_MILLIS, 0);
+        PurgeFence fence = PurgeFence.NONE.next(WRITE_MILLIS, 0);
         Fixture.persistNow(
                 storage, new Mutation.Purge(PARTITION, fence, List.of(new KeyDigest(KEY, StateDigest.of(state(2))))));
         storage.checkpoint();
@@ -235,7 +249,8 @@ class LoggedDeltasTest {
 
     private void damageValueOfFirstKey() throws IOException {
         Path file = storage.engine.stores.context().partitionFile(PARTITION);
-        String value = new String(VALUE.content().value().array(), StandardCharsets.ISO_8859_1);
+        Bytes first = state(1).siblings().getFirst().content().value();
+        String value = new String(first.array(), StandardCharsets.ISO_8859_1);
         String content = Files.readString(file, StandardCharsets.ISO_8859_1);
         Files.writeString(file, content.replace(value, "x" + value.substring(1)), StandardCharsets.ISO_8859_1);
     }

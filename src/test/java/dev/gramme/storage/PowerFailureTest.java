@@ -11,6 +11,7 @@ import static dev.gramme.storage.Fixture.settings;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.document.GrowingDocument;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -18,9 +19,11 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.PowerFailureDisk;
@@ -46,10 +49,12 @@ class PowerFailureTest {
     private static final int RUNS = Integer.getInteger("storage.powerFailures", 12);
     private static final int FIRST = Integer.getInteger("gramme.test.firstPowerFailure", 1);
     private static final int KEYS = 64;
+    private static final int DOCUMENTS = 3;
 
     /** Events between the writes of a run, with their weights among a thousand. */
     private enum Event {
-        PUT(560),
+        PUT(400),
+        CHANGE_DOCUMENT(160),
         DELETE(40),
         PURGE(40),
         HINT(140),
@@ -86,6 +91,7 @@ class PowerFailureTest {
 
     private final Map<Event, Integer> seen = new EnumMap<>(Event.class);
     private boolean hasReadDigestPage;
+    private int deltas;
 
     @Test
     void a_power_failure_loses_nothing_that_was_fsynced() throws IOException {
@@ -94,6 +100,7 @@ class PowerFailureTest {
         }
         assertTrue(seen.size() == Event.values().length, "this proves less than it should: " + seen);
         assertTrue(hasReadDigestPage);
+        assertTrue(deltas > RUNS, "too few deltas: " + deltas);
     }
 
     /** Otherwise the test above would prove nothing. */
@@ -169,8 +176,9 @@ class PowerFailureTest {
             int partition = partition(number);
             switch (event) {
                 case PUT -> put(number, Content.value(Bytes.of(value()), "text/plain"));
+                case CHANGE_DOCUMENT -> changeDocument(number % DOCUMENTS);
                 case DELETE -> put(number, Content.delete());
-                case PURGE -> purge(number);
+                case PURGE -> purge(random.nextInt(4) == 0 ? number % DOCUMENTS : number);
                 case HINT -> {
                     VersionSet state = next(Content.value(Bytes.utf8("for another owner"), "text/plain"));
                     write("h" + number, state, new Mutation.SetHint(partition, key(number), OTHER, state));
@@ -214,6 +222,14 @@ class PowerFailureTest {
         private void put(int number, Content content) {
             VersionSet state = next(content);
             write("k" + number, state, set(number, state));
+        }
+
+        private void changeDocument(int number) {
+            VersionSet before = read(storage, number);
+            VersionSet state = GrowingDocument.next(before, ++counter, 0);
+            StateDelta delta = StateDeltas.ofDocument(before, state);
+            deltas += delta == null ? 0 : 1;
+            write("k" + number, state, new Mutation.SetState(partition(number), key(number), state, delta));
         }
 
         private void purge(int number) {

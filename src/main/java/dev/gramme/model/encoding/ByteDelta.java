@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Describes bytes by the runs that they share with a base, as rsync does (Tridgell and Mackerras 1996). A delta is a
  * sequence of steps. Each has literal bytes, and then the offset and length of a run to copy from the base.
  *
- * <p>Messages and the commit log use it to carry a large value of a strong key as its difference from an earlier one.
+ * <p>Messages and the commit log use it to carry a large state as its difference from an earlier one.
  */
 public final class ByteDelta {
     /**

@@ -219,6 +219,9 @@ public final class Formats {
     /** The error on which a node stops. */
     public static final int LAST_WORDS = 17;
 
+    /** A put that has only the difference from a document's previous state. */
+    public static final int DOCUMENT_DELTAS = 18;
+
     /** No new message: such members obey a bucket's strict quorum, which older versions store but ignore. */
     public static final int STRICT_BUCKETS = 18;
 

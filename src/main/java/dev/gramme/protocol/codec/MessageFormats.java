@@ -45,7 +45,8 @@ final class MessageFormats {
     private MessageFormats() {}
 
     static int of(Message.ReplicaPut m) {
-        return max(ofKey(m.key()), ofState(m.state()), ofRing(m.ring()), ofFence(m.fence()));
+        int ofContent = m.delta() == null ? ofState(m.state()) : Formats.DOCUMENT_DELTAS;
+        return max(ofKey(m.key()), ofContent, ofRing(m.ring()), ofFence(m.fence()));
     }
 
     static int of(Message.ReplicaGet m) {

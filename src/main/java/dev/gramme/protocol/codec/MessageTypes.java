@@ -38,7 +38,7 @@ final class MessageTypes {
         // Gets and puts
         row(3, Message.ReplicaPut.class, Formats.FIRST, BY_SIZE)
                 .codec(QuorumCodec::writePut, QuorumCodec::readPut)
-                .withSize(m -> SMALL_BYTES + StateCodec.sizeHint(m.state()))
+                .withSize(m -> SMALL_BYTES + QuorumCodec.payloadBytes(m))
                 .withLaterFormats(MessageFormats::of),
         row(4, Message.ReplicaPutReply.class, Formats.FIRST, BY_SIZE)
                 .codec(QuorumCodec::writePutReply, QuorumCodec::readPutReply)

@@ -6,6 +6,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.StateDelta;
 
 /** Encodes the messages of gets and puts: those to a coordinator, and those from it to the replicas. */
 final class QuorumCodec {
@@ -63,6 +64,13 @@ final class QuorumCodec {
         FieldCodec.writeNodeOrNone(out, m.hintFor());
         FieldCodec.writeFence(out, format, m.fence());
         writeStrictRing(out, format, m.ring());
+        if (format >= Formats.DOCUMENT_DELTAS) {
+            out.optional(m.delta(), delta -> StateDeltas.write(out, delta));
+        }
+    }
+
+    static int payloadBytes(Message.ReplicaPut m) {
+        return m.delta() instanceof StateDelta delta ? StateDeltas.sizeHint(delta) : StateCodec.sizeHint(m.state());
     }
 
     static Message.ReplicaPut readPut(ByteReader in, int format) {
@@ -72,7 +80,8 @@ final class QuorumCodec {
                 StateCodec.read(in),
                 FieldCodec.readNodeOrNone(in),
                 FieldCodec.readFence(in, format),
-                readStrictRing(in, format));
+                readStrictRing(in, format),
+                format >= Formats.DOCUMENT_DELTAS && in.flag("whether a delta follows") ? StateDeltas.read(in) : null);
     }
 
     static void writePutReply(ByteWriter out, Message.ReplicaPutReply m) {

@@ -6,17 +6,18 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.StateDelta;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes, applies and encodes {@linkplain StateDelta deltas}. A write to a strong key often changes a few bytes of a
- * large state. Messages and the commit log then carry only the difference from the previous state, with digests of
- * both, so that a delta is never applied to the wrong one.
+ * Makes, applies and encodes {@linkplain StateDelta deltas}. A write to a strong key or a document often changes a
+ * few bytes of a large state. Messages and the commit log then carry only the difference from the previous state, with
+ * digests of both, so that a delta is never applied to the wrong one.
  *
- * <p>The <i>base</i> is the previous state. A delta repeats the register's two ballots outside its edits, so that they
- * can be read without the base.
+ * <p>The <i>base</i> is the previous state. A delta repeats the register's two ballots, or the document's new version,
+ * outside its edits, so that they can be read without the base.
  */
 public final class StateDeltas {
     /** Smaller states are always sent and logged whole, because an fsync writes a block anyway. */
@@ -29,12 +30,28 @@ public final class StateDeltas {
 
     /** Whether the state is large enough to be the base or the result of a delta. */
     public static boolean isLarge(VersionSet state) {
-        return state.register() != null && StateCodec.sizeHint(state) >= MIN_STATE_BYTES;
+        return (state.register() != null || hasDocument(state)) && StateCodec.sizeHint(state) >= MIN_STATE_BYTES;
+    }
+
+    private static boolean hasDocument(VersionSet state) {
+        for (Version sibling : state.siblings()) {
+            if (sibling.content().isOfDocument()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Like {@link #between}, but null for a strong key, whose deltas only its votes make. */
+    public static @Nullable StateDelta ofDocument(VersionSet base, VersionSet state) {
+        StateDelta delta = state.register() == null ? between(base, state) : null;
+        // A digest leaves out the checksums of replaced values, so a delta that changes only those would be skipped.
+        return delta != null && delta.digest() == delta.baseDigest() && !state.equals(base) ? null : delta;
     }
 
     /** Returns null if a delta would save little. */
     public static @Nullable StateDelta between(VersionSet base, VersionSet state) {
-        if (!isLarge(base) || !isLarge(state)) {
+        if (!isLarge(base) || !isLarge(state) || (base.register() == null) != (state.register() == null)) {
             return null;
         }
         Bytes target = StateCodec.encode(state);
@@ -48,9 +65,16 @@ public final class StateDeltas {
     }
 
     private static StateDelta delta(VersionSet base, VersionSet state, Bytes edits) {
-        Register register = Register.of(state);
-        return new StateDelta(
-                StateDigest.of(base), StateDigest.of(state), register.accepted(), register.promised(), edits);
+        long baseDigest = StateDigest.of(base);
+        long digest = StateDigest.of(state);
+        if (state.register() instanceof Register register) {
+            return new StateDelta(baseDigest, digest, register.accepted(), register.promised(), edits);
+        }
+        Version added = state.siblings().stream()
+                .filter(sibling -> !base.context().covers(sibling.dot()))
+                .findFirst()
+                .orElse(state.siblings().getFirst());
+        return StateDelta.ofDocument(baseDigest, digest, added, edits);
     }
 
     /** Returns the new state; null if {@code held} is neither the base nor the new state, or the delta is damaged. */

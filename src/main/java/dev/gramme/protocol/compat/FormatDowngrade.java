@@ -173,7 +173,8 @@ public final class FormatDowngrade {
                 new Message.CoordinatePut(m.id(), puts.apply(put), m.fence(), m.bootId(), m.offerEndMillis());
             case Message.CoordinatePutReply m -> new Message.CoordinatePutReply(m.id(), outcomes.apply(m.outcome()));
             case Message.ReplicaPut m ->
-                new Message.ReplicaPut(m.id(), m.key(), states.apply(m.state()), m.hintFor(), m.fence(), m.ring());
+                new Message.ReplicaPut(
+                        m.id(), m.key(), states.apply(m.state()), m.hintFor(), m.fence(), m.ring(), m.delta());
             case Message.ReplicaGetReply m ->
                 new Message.ReplicaGetReply(
                         m.id(),

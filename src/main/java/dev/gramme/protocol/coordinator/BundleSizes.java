@@ -32,6 +32,11 @@ public final class BundleSizes {
         bytesByKey.clear();
     }
 
+    /** Whether a put that begins now may be part of a batch. */
+    public boolean isTogether() {
+        return isCounting;
+    }
+
     public boolean hasRoomFor(Key key) {
         return bytesByKey.isEmpty() || !key.isRecord() || bytesByKey.getOrDefault(parentOf(key), 0L) < MAX_BYTES;
     }

@@ -13,6 +13,7 @@ import dev.gramme.protocol.core.hedge.Hedging;
  * @param hedging decides when requests ask a further node
  * @param incompleteReplicas the replicas that gets should ask last
  * @param restartedOwners the owners that puts should ask last
+ * @param missedBases the replicas to which the next put of a document sends no delta
  * @param operations the requests in progress
  * @param sharedVersions combines concurrent changes of one document
  * @param bundleSizes bounds the memory of a batch of puts
@@ -26,6 +27,7 @@ public record CoordinatorContext(
         Hedging hedging,
         IncompleteReplicas incompleteReplicas,
         RestartedOwners restartedOwners,
+        MissedBases missedBases,
         OperationTable operations,
         SharedVersions sharedVersions,
         BundleSizes bundleSizes,

@@ -5,6 +5,8 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.StateDelta;
+import org.jspecify.annotations.Nullable;
 
 /** The result of a client's write at the coordinator's own replica. */
 public sealed interface WriteResult {
@@ -15,6 +17,7 @@ public sealed interface WriteResult {
     /**
      * The version is visible at this node, and will soon be durable.
      * @param state what this node holds of the key now
+     * @param delta from what it held before; null unless this is a large document
      * @param dot the unique id of the version
      * @param time its timestamp, by the hybrid logical clock
      * @param context what the client has seen now, for its next write
@@ -25,6 +28,7 @@ public sealed interface WriteResult {
     record Written(
             WriteId writeId,
             VersionSet state,
+            @Nullable StateDelta delta,
             Dot dot,
             long time,
             CausalContext context,

@@ -260,10 +260,22 @@ public sealed interface Message
      *
      * @param fence the state is not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
      * @param ring for a strict quorum, the version of the newest ring whose owners the sender counts; otherwise 0
+     * @param delta if not null, it stands for {@code state}, which is empty. An owner rebuilds the state from its own,
+     *     or answers {@link ReplicaStatus#LACKS_BASE}. Since format 18
      */
     record ReplicaPut(
-            long id, Key key, VersionSet state, @Nullable NodeId hintFor, PurgeFence fence, long ring)
+            long id,
+            Key key,
+            VersionSet state,
+            @Nullable NodeId hintFor,
+            PurgeFence fence,
+            long ring,
+            @Nullable StateDelta delta)
             implements KeyRequest {
+        public ReplicaPut(long id, Key key, VersionSet state, @Nullable NodeId hintFor, PurgeFence fence, long ring) {
+            this(id, key, state, hintFor, fence, ring, null);
+        }
+
         /** A request of a sloppy quorum. */
         public ReplicaPut(long id, Key key, VersionSet state, @Nullable NodeId hintFor, PurgeFence fence) {
             this(id, key, state, hintFor, fence, 0);

@@ -30,6 +30,9 @@ public enum ReplicaStatus {
     /** Like {@link #INCOMPLETE}, but the loss is certain, so a key that the answer lacks may well have existed. */
     DAMAGED;
 
+    /** An owner can't apply the delta of a {@link Message.ReplicaPut}, and needs the whole state. */
+    public static final ReplicaStatus LACKS_BASE = INCOMPLETE;
+
     // These share the number of OVERLOADED on the wire. The kind of request tells which is meant.
 
     /** The witness of a repair has not read its whole partition yet. */

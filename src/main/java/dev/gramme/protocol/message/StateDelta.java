@@ -2,16 +2,52 @@ package dev.gramme.protocol.message;
 
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 
 /**
- * The new state of a strong key (its value and Paxos state), as the difference from an earlier one. A write or a lock
- * often changes only a few bytes of a large state, so messages and the commit log carry this instead.
+ * The new state of a strong key or a document, as the difference from an earlier one. A write or a lock often changes
+ * only a few bytes of a large state, so messages and the commit log carry this instead.
  * {@code StateDeltas} makes and applies deltas.
  *
  * @param baseDigest the hash of the only state to which the delta applies
  * @param digest the hash of the new state
  * @param accepted the Paxos ballot at which the new state was proposed
- * @param promised the ballot below which the new state accepts no proposal
+ * @param promised the ballot below which the new state accepts no proposal; but see {@link #ofDocument}
  * @param edits a {@link dev.gramme.model.encoding.ByteDelta} between the encoded states; empty if they are equal
  */
-public record StateDelta(long baseDigest, long digest, Ballot accepted, Ballot promised, Bytes edits) {}
+public record StateDelta(long baseDigest, long digest, Ballot accepted, Ballot promised, Bytes edits) {
+    /**
+     * A document has no ballots, so {@code promised} names its new version instead. The time is inverted, which puts
+     * it below {@link Ballot#NONE}: version 0.7 would otherwise mistake a file that is ahead of its log for damage.
+     */
+    public static StateDelta ofDocument(long baseDigest, long digest, Version added, Bytes edits) {
+        Ballot version =
+                new Ballot(~added.time(), added.dot().actor(), added.dot().counter());
+        return new StateDelta(baseDigest, digest, Ballot.NONE, version, edits);
+    }
+
+    private boolean isOfDocument() {
+        return promised.time() < 0;
+    }
+
+    /** Returns the hybrid logical time of the promise, or of the document's new version. */
+    public long time() {
+        return isOfDocument() ? ~promised.time() : promised.time();
+    }
+
+    /**
+     * Whether a stored state is at least as late as this delta's result. The promised ballots are compared first,
+     * because a key that was purged may have a new promise, and nothing accepted.
+     */
+    public boolean isSupersededBy(VersionSet stored) {
+        if (isOfDocument()) {
+            return stored.register() != null || stored.context().covers(new Dot(promised.actor(), promised.step()));
+        }
+        Register held = Register.of(stored);
+        return held.promised().isAbove(promised)
+                || (held.promised().equals(promised) && !accepted.isAbove(held.accepted()));
+    }
+}

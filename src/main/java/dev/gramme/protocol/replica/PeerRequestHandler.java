@@ -4,6 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.StateDelta;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,8 +99,11 @@ public final class PeerRequestHandler {
         Effects out = event.out();
         out.count(MetricEvent.REPLICA_WRITE);
         try {
-            if (replica.hasRoomFor(message.key(), message.state(), event.cluster())) {
-                storeOrRefuse(from, message, event);
+            VersionSet state = stateOf(message, event.cluster());
+            if (state == null) {
+                out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.LACKS_BASE));
+            } else if (replica.hasRoomFor(message.key(), state, event.cluster())) {
+                storeOrRefuse(from, message, state, event);
             } else {
                 out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_FULL));
             }
@@ -107,7 +112,18 @@ public final class PeerRequestHandler {
         }
     }
 
-    private void storeOrRefuse(NodeId from, Message.ReplicaPut message, EventContext event) {
+    /** Returns the sender's state; null if it has sent a delta whose base this node lacks. */
+    private @Nullable VersionSet stateOf(Message.ReplicaPut message, ClusterState cluster) {
+        if (!(message.delta() instanceof StateDelta delta)) {
+            return message.state();
+        }
+        int partition = cluster.partitionOf(message.key());
+        return cluster.owns(self, partition)
+                ? StateDeltas.apply(delta, replica.stateView().owned(partition, message.key()))
+                : null;
+    }
+
+    private void storeOrRefuse(NodeId from, Message.ReplicaPut message, VersionSet state, EventContext event) {
         ClusterState clusterState = event.cluster();
         Effects out = event.out();
         int partition = clusterState.partitionOf(message.key());
@@ -134,7 +150,7 @@ public final class PeerRequestHandler {
         if (!isAskedAsOwner) {
             replica.hints().recordFence(partition, message.key(), message.fence(), clusterState.purgeFences());
         }
-        WriteId writeId = replica.merge(partition, message.key(), message.state(), hintFor, event);
+        WriteId writeId = replica.merge(partition, message.key(), state, hintFor, event);
         // Without a write, the state is durable already.
         if (writeId == null) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.OK));

@@ -12,6 +12,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
@@ -345,7 +346,7 @@ public final class Replica implements LocalReplica {
             return stateView.pendingWrite(key, null);
         }
         List<Mutation> record = new ArrayList<>(strays);
-        record.add(change);
+        record.add(new Mutation.SetState(partition, key, merged, StateDeltas.ofDocument(owned, merged)));
         if (pointer != null) {
             record.add(pointer);
         }

@@ -22,12 +22,14 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
+import dev.gramme.protocol.message.StateDelta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -212,9 +214,11 @@ final class VersionWriter {
             PurgeFence fence,
             EventContext event) {
         VersionSet state = made.state().within(event.cluster().retryWindow());
-        WriteId writeId = store(target, state, policy, event.out());
+        StateDelta delta =
+                target.isOwned() && StateDeltas.isLarge(state) ? StateDeltas.ofDocument(held(target), state) : null;
+        WriteId writeId = store(target, state, delta, policy, event.out());
         return new WriteResult.Written(
-                writeId, state, made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
+                writeId, state, delta, made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
     }
 
     /** The key after a put that is not written yet. The fields are those of {@link WriteResult.Written}. */
@@ -277,13 +281,14 @@ final class VersionWriter {
      * Stores the state as this node's own if it is an owner, and otherwise as a hint. The same log record has hints for
      * the owners that have no other fallback.
      */
-    private WriteId store(WriteTarget target, VersionSet state, ConflictPolicy policy, Effects out) {
+    private WriteId store(
+            WriteTarget target, VersionSet state, @Nullable StateDelta delta, ConflictPolicy policy, Effects out) {
         int partition = target.partition();
         NodeId hintFor = target.hintFor();
         List<Mutation> mutations = new ArrayList<>(1 + target.unserved().size());
         mutations.add(
                 hintFor == null
-                        ? new Mutation.SetState(partition, target.key(), state)
+                        ? new Mutation.SetState(partition, target.key(), state, delta)
                         : hints.setHint(partition, target.key(), hintFor, state, /* pointer= */ false, policy));
         for (NodeId owner : target.unserved()) {
             mutations.add(hints.setHint(partition, target.key(), owner, state, target.isOwned(), policy));

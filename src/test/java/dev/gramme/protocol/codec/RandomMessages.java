@@ -127,6 +127,10 @@ final class RandomMessages {
         };
     }
 
+    private StateDelta delta() {
+        return new StateDelta(number(), number(), ballot(), ballot(), key().name());
+    }
+
     private NodeLoad load() {
         return new NodeLoad(
                 random.nextLong(),
@@ -147,7 +151,12 @@ final class RandomMessages {
         return switch (type) {
             case 0 -> new Message.CoordinatePut(number(), command(), PurgeFence.of(fence()), fence());
             case 1 -> new Message.CoordinatePutReply(number(), outcome());
-            case 2 -> new Message.ReplicaPut(number(), key(), state(), nodeOrNone(), PurgeFence.of(fence()), fence());
+            case 2 ->
+                random.nextInt(4) > 0
+                        ? new Message.ReplicaPut(
+                                number(), key(), state(), nodeOrNone(), PurgeFence.of(fence()), fence())
+                        : new Message.ReplicaPut(
+                                number(), key(), VersionSet.EMPTY, null, PurgeFence.NONE, fence(), delta());
             case 3 ->
                 random.nextBoolean()
                         ? new Message.ReplicaPutReply(number(), status())
@@ -289,12 +298,7 @@ final class RandomMessages {
                 switch (random.nextInt(4)) {
                     case 0 -> new VoteRequest.Look(number(), key(), number(), number());
                     case 1 -> new VoteRequest.Prepare(number(), key(), number(), ballot(), number(), number());
-                    case 2 ->
-                        new VoteRequest.AcceptDelta(
-                                number(),
-                                key(),
-                                number(),
-                                new StateDelta(number(), number(), ballot(), ballot(), key().name()));
+                    case 2 -> new VoteRequest.AcceptDelta(number(), key(), number(), delta());
                     default -> new VoteRequest.Accept(number(), key(), number(), strongState());
                 };
             case 38 -> {

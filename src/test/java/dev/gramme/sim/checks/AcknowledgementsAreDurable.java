@@ -4,14 +4,20 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.StateDelta;
+import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Holdings;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -42,6 +48,9 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
     /** Nodes that gave up a hint of the key because its owner stayed away for too long. */
     private final SortedMap<Key, SortedSet<NodeId>> gaveUpHint = new TreeMap<>();
 
+    /** By digest, the contexts of the documents for which deltas may stand. */
+    private final Map<Long, CausalContext> contexts = new HashMap<>();
+
     public AcknowledgementsAreDurable(SimCluster cluster) {
         super(cluster.timeline());
         this.cluster = cluster;
@@ -50,6 +59,12 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
     /** A copy that was made since then may have been lost again before the answer. */
     private boolean judgesSince(long nanos, Predicate<Holdings> holders) {
         return judges(cluster.history().losses().excuseForLosing(holders, 1, nanos, nowNanos()));
+    }
+
+    public void written(Mutation mutation) {
+        if (mutation instanceof Mutation.SetState set && set.delta() instanceof StateDelta delta) {
+            contexts.put(delta.digest(), set.state().context());
+        }
     }
 
     public void requested(NodeId from, NodeId to, Message.ReplicaPut put) {
@@ -64,6 +79,11 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
             return;
         }
         Message.ReplicaPut put = request.put();
+        if (put.delta() != null && reply.status() == ReplicaStatus.OK) {
+            cluster.reached(RareCase.DELTA_APPLIED);
+        } else if (reply.status() == ReplicaStatus.LACKS_BASE) {
+            cluster.reached(RareCase.DELTA_LACKED_BASE);
+        }
         if (put.hintFor() == null && !cluster.rings().settled().owns(by, cluster.partitionOf(put.key()))) {
             // The node may have dropped the partition in the same fsync. By the settled ring other nodes must hold the
             // state.
@@ -87,9 +107,12 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
                 durable = durable.merge(cluster.node(newOwner).stored().state(put.key()));
             }
         }
+        CausalContext sent = put.delta() == null
+                ? put.state().context()
+                : contexts.getOrDefault(put.delta().digest(), CausalContext.EMPTY);
         if (!durable.context()
                 .join(cluster.history().purgedStates().context(put.key()))
-                .covers(put.state().context())) {
+                .covers(sent)) {
             addFinding(by + " acknowledged " + put + " to " + to + ", but its disk has " + durable);
         }
     }

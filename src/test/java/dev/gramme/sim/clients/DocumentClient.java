@@ -12,10 +12,12 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
 import dev.gramme.sim.engine.Randomness;
@@ -25,7 +27,9 @@ import dev.gramme.sim.history.CausalPast;
 import dev.gramme.sim.history.DocumentChange;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -52,13 +56,19 @@ public final class DocumentClient {
 
     private static final Action RENEWAL = Change.RENEWAL.asPatch(Bytes.EMPTY);
 
-    /** The client's last read. */
-    private record Known(JsonObject json, CausalPast past) {
-        static final Known NOTHING = new Known(new JsonObject(), CausalPast.NOTHING);
+    /** Makes a document large enough for deltas. */
+    private static final SortedMap<String, String> PADDING = new TreeMap<>(Map.of("padding", "x".repeat(4_096)));
+
+    /** The client's last read, and the saves that it has made since. */
+    private record Known(JsonObject json, CausalPast past, int saves) {
+        static final Known NOTHING = new Known(new JsonObject(), CausalPast.NOTHING, 0);
     }
 
-    /** @param seen with the context that the client sends; {@link CausalPast#NOTHING} for none */
-    private record Request(DocumentChange change, Action action, CausalPast seen) {}
+    /**
+     * @param seen with the context that the client sends; {@link CausalPast#NOTHING} for none
+     * @param then goes on after an acknowledgement
+     */
+    private record Request(DocumentChange change, Action action, CausalPast seen, Consumer<PutOutcome.Written> then) {}
 
     private final SimCluster cluster;
     private final Timeline timeline;
@@ -155,7 +165,8 @@ public final class DocumentClient {
                         key,
                         new Known(
                                 new JsonObject(json),
-                                cluster.history().documents().pastOf(read)));
+                                cluster.history().documents().pastOf(read),
+                                0));
             }
             begin();
         });
@@ -201,7 +212,29 @@ public final class DocumentClient {
             items.add(added);
         }
         json.put("items", items);
-        send(change, Change.put(Bytes.utf8(json.encode())).asPatch(Bytes.EMPTY));
+        send(change, Change.put(Bytes.utf8(json.encode())).asPatch(Bytes.EMPTY), written -> {
+            if (finished || key.equals(BRIEF) || read.past.context().isEmpty() || random.chance(0.4)) {
+                begin();
+            } else {
+                saveAgain(key, new Known(json, pastAfter(change, written), read.saves + 1));
+            }
+        });
+    }
+
+    /** Goes on with the context of the answer, as a form does that saves itself. */
+    private void saveAgain(Key key, Known saved) {
+        if (saved.saves > 1) {
+            cluster.reached(RareCase.DOCUMENT_SAVED_WITHOUT_READS);
+        }
+        known.put(key, saved);
+        timeline.after(random.between(1, 100) * Timeline.MILLI, () -> put(key, random.pick(ELEMENTS)));
+    }
+
+    private static CausalPast pastAfter(DocumentChange put, PutOutcome.Written written) {
+        BitSet own = new BitSet();
+        own.set(put.write().number());
+        CausalPast all = put.write().seen().join(new CausalPast(CausalContext.EMPTY, 0, null, own, own));
+        return new CausalPast(written.context(), written.time(), written.coordinator(), all.versions(), all.writes());
     }
 
     private DocumentChange record(
@@ -211,10 +244,17 @@ public final class DocumentClient {
     }
 
     private void send(DocumentChange change, Action asked) {
-        Action action =
-                Actions.withIdempotencyKey(asked, Bytes.utf8(change.write().name()));
+        send(change, asked, written -> begin());
+    }
+
+    private void send(DocumentChange change, Action asked, Consumer<PutOutcome.Written> then) {
+        Bytes idempotencyKey = Bytes.utf8(change.write().name());
+        boolean isLarge = change.write().key().equals(cluster.key(Bucket.DOCUMENTS, "doc", 1));
+        Action action = isLarge && asked instanceof Action.Patch
+                ? Change.of(asked).asPatch(PADDING, idempotencyKey)
+                : Actions.withIdempotencyKey(asked, idempotencyKey);
         // Without a context, each attempt reads anew.
-        Request request = new Request(change, action, change.write().seen());
+        Request request = new Request(change, action, change.write().seen(), then);
         if (name.equals(HEDGING_CLIENT)
                 && HedgedWrite.isUsedIn(cluster)
                 && !change.write().key().equals(BRIEF)) {
@@ -244,8 +284,9 @@ public final class DocumentClient {
                 reply -> carryOut(process, request, options, reply),
                 outcome -> {
                     boolean isDone = outcome instanceof PutOutcome.Written && !random.chance(LOST_ANSWER_SHARE);
-                    if (!isDone
-                            && number < MAX_ATTEMPTS
+                    if (isDone) {
+                        request.then.accept((PutOutcome.Written) outcome);
+                    } else if (number < MAX_ATTEMPTS
                             && !finished
                             && timeline.nowNanos() < untilNanos - MAX_ATTEMPT_NANOS
                             && random.chance(0.9)) {

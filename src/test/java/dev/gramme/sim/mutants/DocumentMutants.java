@@ -20,6 +20,8 @@ import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.history.Bucket;
@@ -50,6 +52,28 @@ final class DocumentMutants {
                     put -> put.mode() instanceof WriteMode.AfterRead read
                             ? put.seen().join(read.state().context())
                             : put.seen());
+        }
+    }
+
+    /** An owner that can't apply a delta says that it has. */
+    static final class AcknowledgesDeltasWithoutBase implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect ->
+                            effect instanceof DataEffect.Send(NodeId to, Message.ReplicaPutReply reply, long deadline)
+                                            && reply.status() == ReplicaStatus.LACKS_BASE
+                                    ? new DataEffect.Send(to, new Message.ReplicaPutReply(reply.id(), ReplicaStatus.OK))
+                                    : effect)
+                    .toList();
+        }
+    }
+
+    /** A context loses the client's own saves that lie beyond its vector. */
+    static final class ForgetsEarlierSaves implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return withSeen(event, put -> put.seen().vector());
         }
     }
 

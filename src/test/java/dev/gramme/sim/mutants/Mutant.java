@@ -332,6 +332,11 @@ enum Mutant {
     IGNORES_WHAT_PUTS_HAVE_SEEN(
             "documents", RemovedElementsStayAway.class, DocumentMutants.IgnoresWhatPutsHaveSeen::new),
     REPLACES_UNSEEN_CHANGES("documents", ChangesStay.class, DocumentMutants.ReplacesUnseenChanges::new),
+    ACKNOWLEDGES_DELTAS_WITHOUT_BASE(
+            "documents despite isolated nodes",
+            AcknowledgementsAreDurable.class,
+            DocumentMutants.AcknowledgesDeltasWithoutBase::new),
+    FORGETS_EARLIER_SAVES("documents", RemovedElementsStayAway.class, DocumentMutants.ForgetsEarlierSaves::new),
     TAKES_ONE_SIBLING("documents despite isolated nodes", ChangesStay.class, DocumentMutants.TakesOneSibling::new),
     FORGETS_WHAT_DELETES_HAVE_SEEN(
             "documents despite isolated nodes",

@@ -20,6 +20,7 @@ import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.IncompleteReplicas;
+import dev.gramme.protocol.coordinator.MissedBases;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.OperationTable;
 import dev.gramme.protocol.coordinator.OwnDisk;
@@ -89,6 +90,7 @@ public final class Coordinator {
                 hedging,
                 new IncompleteReplicas(),
                 new RestartedOwners(limits.self()),
+                new MissedBases(),
                 operations,
                 new WaitingChanges(),
                 new BundleSizes(),

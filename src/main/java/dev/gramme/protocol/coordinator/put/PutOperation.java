@@ -92,7 +92,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
         // sloppy put sends 0, which skips that check.
         long strictRing =
                 request.isStrict() ? event.cluster().view().topology().latest().version() : 0;
-        this.sender = new VersionSender(this, request.key(), version.state(), strictRing, context);
+        this.sender = new VersionSender(this, request.key(), version, strictRing, context);
         this.verdict = new PutVerdict(plan, version, self);
     }
 
@@ -215,7 +215,12 @@ public final class PutOperation extends Operation implements WriteWaiter {
     @Override
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
         for (WriteAttempt attempt : attempts) {
-            if (attempt.id == reply.id() && attempt.node.equals(from) && !attempt.isOver()) {
+            if (attempt.id != reply.id() || !attempt.node.equals(from) || attempt.isOver()) {
+                continue;
+            }
+            if (reply instanceof Message.ReplicaPutReply put && put.status() == ReplicaStatus.LACKS_BASE) {
+                sender.sendWhole(attempt, event);
+            } else {
                 sender.settle(attempt, resultOf(reply, attempt, event), event);
             }
         }

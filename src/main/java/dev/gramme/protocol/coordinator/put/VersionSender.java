@@ -1,17 +1,21 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.core.hedge.RetryTimeout;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.StateDelta;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Carries out the {@linkplain WriteAttempt attempts} of one {@link PutOperation}. It sends the key's new state to
  * another node, or stores it here as a hint, and sets the time after which a silent node counts as late, so that the
  * put turns to a fallback. It also reports the messages in flight and their delays to the loop's {@code PeerLatency}.
+ *
+ * <p>Of a large document, an owner first gets only a delta. Hints and repeated requests have the whole state.
  */
 final class VersionSender {
     /**
@@ -30,6 +36,7 @@ final class VersionSender {
     private final PutOperation put;
     private final Key key;
     private final VersionSet state;
+    private final @Nullable StateDelta delta;
     private final long strictRing;
     private final CoordinatorContext context;
     private final NodeId self;
@@ -38,10 +45,12 @@ final class VersionSender {
     private boolean isMeasured;
 
     /** @param strictRing for a strict quorum, the version of the newest ring that the owners are from; else 0 */
-    VersionSender(PutOperation put, Key key, VersionSet state, long strictRing, CoordinatorContext context) {
+    VersionSender(PutOperation put, Key key, WriteResult.Written version, long strictRing, CoordinatorContext context) {
         this.put = put;
         this.key = key;
-        this.state = state;
+        this.state = version.state();
+        // A replica must store the records of a batch together, and could lack the bases of only some.
+        this.delta = key.isRecord() && context.bundleSizes().isTogether() ? null : version.delta();
         this.strictRing = strictRing;
         this.context = context;
         this.self = context.self();
@@ -127,18 +136,42 @@ final class VersionSender {
                 !event.cluster().view().topology().latest().members().containsKey(self);
         NodeId hintFor = attempt.isHint || isLeaving ? attempt.owner : null;
         long ring = event.cluster().strictRing(strictRing, attempt.node);
+        attempt.isDelta = delta != null
+                && hintFor == null
+                && takesDelta(attempt, event.cluster().view());
         Message.ReplicaPut message = lastMessage;
         if (message == null
                 || message.id() != attempt.id
                 || message.ring() != ring
+                || (message.delta() != null) != attempt.isDelta
                 || !Objects.equals(message.hintFor(), hintFor)) {
-            message = new Message.ReplicaPut(attempt.id, key, state, hintFor, put.fence, ring);
+            message = attempt.isDelta
+                    ? new Message.ReplicaPut(attempt.id, key, VersionSet.EMPTY, null, put.fence, ring, delta)
+                    : new Message.ReplicaPut(attempt.id, key, state, hintFor, put.fence, ring);
             lastMessage = message;
         }
         attempt.state = next;
         attempt.sentNanos = event.nanos();
         context.latency().sent(attempt.node);
         event.out().send(attempt.node, message, put.deadlineNanos());
+    }
+
+    /** A member without a boot id is known only from the disk, and may have gone back to an older version since. */
+    private boolean takesDelta(WriteAttempt attempt, ClusterView view) {
+        return attempt.state == State.PLANNED
+                && view.bootId(attempt.node) != 0
+                && view.understands(attempt.node, Formats.DOCUMENT_DELTAS)
+                && !context.missedBases().remove(attempt.node, key);
+    }
+
+    /** Sends the whole state to a node that could not apply the delta, unless its answer is a duplicate. */
+    void sendWhole(WriteAttempt attempt, EventContext event) {
+        if (attempt.isDelta && attempt.isInFlight()) {
+            context.missedBases().add(attempt.node, key);
+            context.latency().ended(attempt.node);
+            startTimer(attempt, event);
+            send(attempt, attempt.state, event);
+        }
     }
 
     /** Records the result of a request to another node. A duplicate {@code NOT_YET} does not postpone the retry. */

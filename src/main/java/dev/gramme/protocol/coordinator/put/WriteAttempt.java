@@ -56,6 +56,9 @@ final class WriteAttempt {
     /** When the version was last sent to the node. */
     long sentNanos;
 
+    /** Whether that message had only a delta. */
+    boolean isDelta;
+
     /** Null until the first retry, which few attempts need. */
     private @Nullable Backoff backoff;
 

@@ -1,0 +1,113 @@
+package dev.gramme.model.document;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDeltas;
+import dev.gramme.protocol.message.StateDelta;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The cost of a document after many changes, and after many actors. */
+class AgedDocumentTest {
+    private static final String ONE_MORE = "{\"increment\":{\"/n\":1}}";
+
+    private final TestReplica.Time time = new TestReplica.Time();
+    private TestReplica node = new TestReplica(1, time);
+    private long actors = 1;
+
+    private static String fields(int count, IntFunction<String> field) {
+        return IntStream.range(0, count).mapToObj(field).collect(Collectors.joining(",", "{", "}"));
+    }
+
+    private void crash() {
+        TestReplica restarted = new TestReplica(++actors, time);
+        restarted.receive(node);
+        node = restarted;
+    }
+
+    private void forgetAt(TestReplica replica) {
+        time.wallMillis += 2 * RetryWindow.DAY_MILLIS;
+        replica.patch("{\"set\":{\"/z\":0}}");
+    }
+
+    private int storedBytes() {
+        return StateCodec.encode(node.state).size();
+    }
+
+    @Test
+    void deltas_stay_small_while_the_log_forgets_but_never_early() {
+        long bytes = 0;
+        for (int i = 0; i < 400; i++) {
+            time.wallMillis += RecentChanges.HOUR_MILLIS / 300;
+            VersionSet before = node.state;
+            int report = i;
+            String item = fields(5, n -> "\"field" + n + "\":\"setting " + (n == 0 ? report : n) + "\"");
+            node.patch("{\"set\":{\"\":" + item + "}}", "report " + i);
+            if (i >= 300) {
+                StateDelta delta = StateDeltas.ofDocument(before, node.state);
+                bytes += delta == null ? storedBytes() : StateDeltas.sizeHint(delta);
+                assertThat(node.knows("report " + (i - 299))).isTrue();
+            }
+        }
+        assertThat(node.knows("report 75")).isFalse();
+        assertThat(bytes / 100).isLessThan(storedBytes() / 10);
+    }
+
+    @Test
+    void an_empty_cart_stays_small_after_a_crash_on_each_day_of_a_year() {
+        for (int day = 0; day < 365; day++) {
+            node.patch("{\"increment\":" + fields(5, n -> "\"/quantities/product-" + n + "\":1") + "}");
+            node.patch("{\"remove\":[\"/quantities\"]}");
+            time.wallMillis += RetryWindow.DAY_MILLIS;
+            crash();
+        }
+        assertThat(node.read()).isEqualTo("{}");
+        assertThat(storedBytes()).isLessThan(15_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {400, 1_000})
+    void a_delete_frees_a_document_that_has_outgrown_its_actors(int counters) {
+        String views = "{\"increment\":" + fields(counters, n -> "\"/" + n + "n".repeat(900) + "\":1") + "}";
+        assertThatThrownBy(() -> {
+                    for (; actors < 20; crash()) {
+                        node.patch(views);
+                    }
+                })
+                .hasMessageContaining("delete");
+        node.delete(node.context());
+        node.patch(ONE_MORE);
+        assertThat(node.read()).isEqualTo("{\"n\":1}");
+        assertThat(storedBytes()).isLessThan(1_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"8,true,1", "9,false,1", "9,true,101"})
+    void a_removed_sum_returns_only_after_many_actors_if_both_sides_forget(int counting, boolean bothForget, int sum) {
+        for (; actors < counting; crash()) {
+            node.patch(ONE_MORE);
+        }
+        node.patch("{\"increment\":{\"/n\":100}}");
+        TestReplica cutOff = node;
+        crash();
+        node.patch("{\"remove\":[\"/n\"]}");
+        forgetAt(node);
+        cutOff.patch(ONE_MORE);
+        if (bothForget) {
+            forgetAt(cutOff);
+        }
+        node.receive(cutOff);
+        assertThat(node.read()).isEqualTo("{\"n\":" + sum + ",\"z\":0}");
+        node.put("{\"n\":7}", node.context());
+        assertThat(node.read()).isEqualTo("{\"n\":7}");
+    }
+}
