@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.http.AuditLog;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.runtime.InProcessNode;
+import dev.gramme.runtime.log.QueuedLogs;
 import dev.gramme.runtime.settings.NodeConfig;
 import io.micrometer.prometheus.PrometheusConfig;
 import io.micrometer.prometheus.PrometheusMeterRegistry;
@@ -55,6 +56,7 @@ class ReleasedMetricsTest {
         PrometheusMeterRegistry meters = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         AuditLog auditLog = new AuditLog();
         auditLog.bindTo(meters);
+        new QueuedLogs().bindTo(meters);
         new RequestRunner(meters, auditLog);
         Vertx vertx = Vertx.vertx();
         try (InProcessNode node = new InProcessNode(config, freeAddress(), vertx, meters)) {
