@@ -1,10 +1,13 @@
 #!/usr/bin/env bash
 # Publishes a release from the directories that build.sh made, one for each architecture: the images that images.sh
-# pushed under common tags, all files on GitHub, and the clients on Maven Central. docker and gh must be logged in.
+# pushed under common tags, all files on GitHub, and the clients on Maven Central, npm and PyPI.
+# docker and gh must be logged in. A registry without a token is skipped.
 #
-# CENTRAL_TOKEN        the Base64 of NAME:PASSWORD of a Central Portal user token; without it, Maven Central is skipped
-# SIGNING_KEY          the ASCII-armoured OpenPGP private key that signs the clients
+# CENTRAL_TOKEN        the Base64 of NAME:PASSWORD of a Central Portal user token
+# SIGNING_KEY          the ASCII-armoured OpenPGP private key that signs the Java clients
 # SIGNING_PASSPHRASE   its passphrase, if it has one
+# NPM_TOKEN            an npm access token that may publish gramme-client without a second factor
+# PYPI_TOKEN           a PyPI API token for gramme-client
 source "$(dirname "$0")/common.sh"
 
 main() {
@@ -14,16 +17,27 @@ main() {
   files=$work/files
   gather "${@:3}"
   [ -z "${CENTRAL_TOKEN-}" ] || sign_clients
+  [ -z "${NPM_TOKEN-}" ] || require npm
+  [ -z "${PYPI_TOKEN-}" ] || require twine
 
   join_images "${2,,}" native
   join_images "${2,,}" jvm
   gh release create "$1" "$files"/* --verify-tag --title "Gramme $version" \
     --notes "See docs/operate/deployment.md for which file to download, and read docs/operate/upgrade.md before you upgrade."
-  # This comes last, because nothing on Maven Central can be withdrawn.
-  if [ -n "${CENTRAL_TOKEN-}" ]; then
-    upload_clients
-  else
-    say "warning: CENTRAL_TOKEN is not set, so the clients were not sent to Maven Central."
+  # These come last, because no registry takes a version twice.
+  refused=()
+  upload "Maven Central" CENTRAL_TOKEN upload_jars
+  upload npm NPM_TOKEN upload_npm_package
+  upload PyPI PYPI_TOKEN upload_wheel
+  [ ${#refused[@]} -eq 0 ] || fail "${refused[@]}"
+}
+
+# Runs the function $3 if the variable $2 is set. One registry's failure does not keep the release from the others.
+upload() {
+  if [ -z "${!2-}" ]; then
+    say "warning: $2 is not set, so nothing was sent to $1."
+  elif ! "$3"; then
+    refused+=("the upload to $1 failed. Check $2, and upload the file of the GitHub release by hand.")
   fi
 }
 
@@ -61,12 +75,25 @@ join_images() {
   docker buildx imagetools create --tag "$tag" "${parts[@]}"
 }
 
-upload_clients() {
+upload_jars() {
   local deployment
   deployment=$(curl --fail --silent --show-error --header @- --form "bundle=@$work/signed.zip" \
     "https://central.sonatype.com/api/v1/publisher/upload?name=gramme-$version&publishingType=AUTOMATIC" \
-    <<<"Authorization: Bearer $CENTRAL_TOKEN")
+    <<<"Authorization: Bearer $CENTRAL_TOKEN") || return
   say "Maven Central is validating the deployment $deployment. Check its outcome in the Central Portal."
+}
+
+upload_npm_package() {
+  local registry
+  registry=$(npm config get registry) || return
+  registry=${registry%/}
+  # npm expands the variable, so the token is neither in a file nor on a command line.
+  echo "${registry#*:}/:_authToken=\${NPM_TOKEN}" >"$work/npmrc"
+  npm publish "$files/gramme-$version-client-npm.tgz" --registry "$registry/" --userconfig "$work/npmrc"
+}
+
+upload_wheel() {
+  TWINE_USERNAME=__token__ TWINE_PASSWORD=$PYPI_TOKEN twine upload --non-interactive "$files"/gramme_client-*.whl
 }
 
 main "$@"

@@ -75,9 +75,15 @@ jobs:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 22
+      - run: pipx install twine
       - run: .ci/release/publish.sh "$GITHUB_REF_NAME" "$IMAGE" dist/*
         env:
           GH_TOKEN: ${{ github.token }}
           CENTRAL_TOKEN: ${{ secrets.CENTRAL_TOKEN }}
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
           SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+          PYPI_TOKEN: ${{ secrets.PYPI_TOKEN }}

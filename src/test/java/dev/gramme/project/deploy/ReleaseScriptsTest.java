@@ -30,7 +30,9 @@ class ReleaseScriptsTest {
         docker() { echo "docker $*"; }
         gh() { echo "gh $1 $2 $3"; mkdir github; for word; do [ ! -f "$word" ] || cp "$word" github; done; }
         curl() { cat; for word; do [[ $word != bundle=@* ]] || unzip -q "${word#*@}" -d central; done; }
-        export -f docker gh curl
+        npm() { if [ "$1" = config ]; then echo http://127.0.0.1/; else [ "$NPM_TOKEN" = valid ] && ls "$2" && cat "$6"; fi; }
+        twine() { ls "$3" && echo "twine $1 as $TWINE_USERNAME:$TWINE_PASSWORD"; }
+        export -f docker gh curl npm twine
         """;
 
     private static final String TWO_BUILDS = """
@@ -38,6 +40,7 @@ class ReleaseScriptsTest {
         for cpu in amd64 arm64; do
           mkdir $cpu
           touch $cpu/gramme-98.7.6-{native,jvm}-linux-$cpu.tar.gz $cpu/gramme_client-98.7.6-py3-none-any.whl
+          touch $cpu/gramme-98.7.6-client-npm.tgz
           zip -qr $cpu/gramme-98.7.6-clients.zip dev
           (cd $cpu && sha256sum gramme* >SHA256SUMS)
         done
@@ -139,9 +142,31 @@ class ReleaseScriptsTest {
                         "--tag image:98.7.6-native image:98.7.6-native-amd64 image:98.7.6-native-arm64",
                         "gh release create v98.7.6",
                         "Bearer token",
+                        "nothing was sent to npm",
+                        "nothing was sent to PyPI",
                         "py3-none-any.whl: OK",
                         "jvm-linux-amd64.tar.gz: OK",
                         "jvm-linux-arm64.tar.gz: OK");
+    }
+
+    @Test
+    void the_typescript_and_python_packages_are_published_with_their_tokens() throws Exception {
+        assertThat(run(
+                        TWO_BUILDS + "NPM_TOKEN=valid PYPI_TOKEN=pypi .ci/release/publish.sh v98.7.6 image amd64",
+                        "zip"))
+                .containsSubsequence(
+                        "gh release create",
+                        "gramme-98.7.6-client-npm.tgz\n//127.0.0.1/:_authToken=${NPM_TOKEN}",
+                        "py3-none-any.whl\ntwine upload as __token__:pypi");
+    }
+
+    @Test
+    void a_registry_that_refuses_fails_the_release_but_holds_up_no_other() throws Exception {
+        run(TWO_BUILDS, "zip");
+
+        assertThatIOException()
+                .isThrownBy(() -> run("NPM_TOKEN=expired PYPI_TOKEN=pypi .ci/release/publish.sh v98.7.6 image amd64"))
+                .withMessageContainingAll("twine upload", "the upload to npm failed");
     }
 
     @Test
