@@ -158,3 +158,15 @@ def test_both_clients_have_the_same_methods(name: str) -> None:
         }
 
     assert methods(gramme) == methods(gramme.asyncio)
+
+
+def test_many_and_large_values_are_replaced_and_deleted_in_batches(node: FakeNode, key: str) -> None:
+    values = {f"{key}{i}": bytes([i]) * (900_000 if i < 2 else 1) for i in range(120)}
+    bucket = Gramme(node.url).bucket("values", bytes)
+    bucket.set(f"{key}5", b"old")
+    asyncio.run(gramme.asyncio.Gramme(node.url).bucket("values", bytes).mset(values))
+    assert bucket.mget(values) == list(values.values())
+    bucket.mdelete(values)
+    assert not any(bucket.mget(values))
+    assert len(node.requests) < 40
+    assert max(len(request.body) for request in node.requests) < 1 << 20

@@ -143,3 +143,10 @@ def test_a_window_ends_by_the_clock_of_the_cluster(
     brief = client.rate_limiter(strong, limit=1, window=1)
     assert brief.try_acquire(key)
     until(lambda: brief.try_acquire(key))
+
+
+def test_a_forgotten_lock_is_reported(client: Gramme, strong: str, key: str, caplog: pytest.LogCaptureFixture) -> None:
+    client.locks(strong).acquire(key).release()
+    assert key not in caplog.text
+    client.locks(strong).acquire(key)
+    assert f"the lock {key} was never released" in caplog.text

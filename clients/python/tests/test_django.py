@@ -1,12 +1,14 @@
 import asyncio
 from collections.abc import Callable
+from contextlib import nullcontext
 from typing import Any
 
 import pytest
 from django.conf import settings
 from django.contrib.sessions.backends.base import CreateError, UpdateError
 from django.core.exceptions import ImproperlyConfigured
-from support import URLS, FakeNode, concurrently, forward, unavailable, unique, until
+from freezegun import freeze_time
+from support import URLS, FakeNode, answering, concurrently, forward, unavailable, unique, until
 
 from gramme import RequestFailedError
 from gramme.django.cache import GrammeCache
@@ -146,3 +148,33 @@ def test_an_unknown_id_is_replaced(cookie: str) -> None:
     session = SessionStore(cookie)
     session.save()
     assert session.session_key not in (cookie, None)
+
+
+def test_sessions_work_in_and_after_frozen_tests() -> None:
+    for clock in nullcontext(), freeze_time("2026-05-01"), nullcontext(), freeze_time("2026-05-01"):
+        with clock:
+            assert SessionStore(new_session(user="ann").session_key)["user"] == "ann"
+
+
+def test_calls_that_must_be_tried_ask_each_node_once_during_an_outage(node: FakeNode, other: FakeNode) -> None:
+    cache = new_cache(location=f"{node.url};{other.url}")
+    node.handler = other.handler = unavailable
+    assert not cache.add("count", 1)
+    failing = answering(503, {"outcome": "failed"})
+    strong = answering(200, {"consistency": "strong"})
+    node.handler = other.handler = lambda request: (strong if "/buckets/" in request.path else failing)(request)
+    for call in cache.incr, cache.delete:
+        with pytest.raises(RequestFailedError):
+            call("count")
+    for each in node, other:
+        assert [request.method for request in each.requests if request.method != "GET"] == ["PATCH", "DELETE"]
+
+
+def test_calls_for_many_keys_are_batches(node: FakeNode) -> None:
+    cache = new_cache(location=node.url)
+    cache.set_many(dict.fromkeys("abcdefg", 1))
+    cache.set_many(dict.fromkeys("ab", 1), 0)
+    cache.delete_many("cd")
+    asyncio.run(cache.adelete_many("ef"))
+    assert cache.get_many("abcdefg") == {"g": 1}
+    assert not [request for request in node.requests if request.path.startswith("/v1/kv/")]

@@ -1,8 +1,10 @@
 import asyncio
+import json
 import os
 import socket
 import time
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -137,3 +139,54 @@ def test_a_wrong_setting_is_refused_without_showing_a_secret(settings: dict[str,
     with pytest.raises((TypeError, ValueError), match=cause) as refusal:
         Gramme(**{"urls": URLS, **settings})
     assert "s3cret" not in str(refusal.value)
+
+
+def test_a_late_answer_counts_and_its_node_gets_a_reminder(node: FakeNode, other: FakeNode, key: str) -> None:
+    def answer_after_the_retry(request: Received) -> Reply:
+        until(lambda: other.requests)
+        return answering(204)(request)
+
+    with Gramme(node.url, remote=other.url, timeout=4) as client:
+        client.bucket("values").get(key)
+        node.handler, other.handler = answer_after_the_retry, other.frozen
+        assert client.bucket("values").set(key, 1)
+    first, reminder = (request.headers for request in node.requests if request.method == "PUT")
+    assert first["idempotency-key"] == reminder["idempotency-key"]
+    assert first["gramme-attempt"].split()[:2] == reminder["gramme-attempt"].split()[:2]
+    assert first["gramme-attempt"] < reminder["gramme-attempt"]
+
+
+def test_a_batch_repeats_only_its_failed_writes_with_their_keys_and_dates(node: FakeNode, key: str) -> None:
+    bucket = Gramme(node.url).bucket("values")
+    bucket.get(key)
+    replies = iter([[204, 503, 204], [204]])
+    node.handler = lambda request: answering(200, [{"status": status} for status in next(replies)])(request)
+    bucket.mset(dict.fromkeys("abc", 1))
+    [a, b, c], [retry] = (json.loads(request.body) for request in node.requests[-2:])
+    assert len({each["idempotencyKey"] for each in (a, b, c)}) == 3
+    assert b.pop("attempt").split()[:2] == retry.pop("attempt").split()[:2]
+    assert b == retry
+
+
+def test_a_slow_lookup_outlives_its_call_but_sends_no_failed_write(
+    node: FakeNode, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def resolve(*_arguments: object) -> object:
+        node.thawed.wait(60)
+        return [(socket.AF_INET, socket.SOCK_STREAM, 0, "", node.server_address)]
+
+    monkeypatch.setattr("gramme._transport.runtime.socket", SimpleNamespace(getaddrinfo=resolve, SOCK_STREAM=0))
+    node.handler, client = answering(200, 1), Gramme(f"http://store.test:{node.server_port}", timeout=0.2)
+    with pytest.raises(RequestFailedError, match="timed out"):
+        client.bucket("values").set("a", 1)
+    node.thawed.set()
+    client._transport.timeout = 60
+    assert client.bucket("values").get("a") == 1
+    assert [request.method for request in node.requests] == ["GET"]
+
+
+def test_an_old_connection_is_replaced(node: FakeNode, monkeypatch: pytest.MonkeyPatch) -> None:
+    node.handler, bucket = answering(200, 1), Gramme(node.url).bucket("values")
+    assert (bucket.get("a"), bucket.get("a"), len(node.ports)) == (1, 1, 1)
+    monkeypatch.setattr("gramme._transport.pool._MAX_AGE_SECONDS", 0)
+    until(lambda: bucket.get("a") and len(node.ports) > 2)

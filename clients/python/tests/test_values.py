@@ -1,9 +1,12 @@
 import math
+from collections import deque
 from dataclasses import dataclass, field, replace
-from datetime import date, datetime, timezone
+from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
-from typing import Any, Literal
+from ipaddress import IPv4Address
+from pathlib import Path
+from typing import Any, Literal, NamedTuple
 from uuid import UUID, uuid4
 
 import pytest
@@ -13,6 +16,11 @@ from gramme import Gramme, UnreadableValueError
 
 class Size(Enum):
     LARGE = "L"
+
+
+class Offer(NamedTuple):
+    price: Decimal
+    until: date | None = None
 
 
 @dataclass
@@ -41,6 +49,10 @@ class Order:
         (dict[UUID, set[date]], {uuid4(): {date(2027, 3, 1)}}),
         (tuple[datetime, ...], (datetime(2027, 3, 1, 0, 0, 0, 5), datetime.now(timezone.utc))),
         (tuple[Literal["a"], float, Any], ("a", 0.1, {"b": [1.5, None, True]})),
+        (list[Offer], [Offer(Decimal("4.50"), date(2027, 3, 1))]),
+        (deque[timedelta], deque([timedelta(0), timedelta(seconds=10), timedelta(-400, 0, 50)])),
+        (tuple[Path, IPv4Address], (Path("a/b"), IPv4Address("127.0.0.1"))),
+        (list[Decimal | str], ["4.50", Decimal("4.50")]),
         (None, ["\ud83d", 10**30, -0.0, 1e20]),
     ],
 )
@@ -59,6 +71,8 @@ def test_a_value_comes_back_as_it_was_set(client: Gramme, key: str, kind: Any, v
         ),
         (Line, Gift("tea", "lost")),
         (Order, Order(Decimal(1), parent=Order(Decimal(1), [Gift("tea", "lost")]))),
+        (None, [1, {"a": [{"b": (1,)}]}]),
+        (None, [[], {"a": 1}, {None: 1}]),
         (int, True),
         (bytes, 5),
         (str, b"text"),
@@ -86,3 +100,16 @@ def test_update_keeps_unknown_fields_and_all_digits(client: Gramme, strong: str,
         orders.update(key, lambda old: old and replace(old, lines=[Line("B")]))
     lines = '[{"sku":"b","note":"x"},{"sku":"c"}]'
     assert text.get(key) == f'{{"total":2,"lines":{lines},"pi":3.14159265358979323846,"parent":null}}'
+
+
+def test_a_dataclass_reads_the_strings_that_pydantic_writes(client: Gramme, key: str) -> None:
+    client.bucket("values").set(key, [{"total": "4.50", "parent": {"total": "1"}}, "P1DT1M0.5S"])
+    expected = (Order(Decimal("4.50"), parent=Order(Decimal(1))), timedelta(1, 60.5))
+    assert repr(client.bucket("values", tuple[Order, timedelta]).get(key)) == repr(expected)
+
+
+def test_a_decimal_in_plain_json_warns_once(client: Gramme, key: str, caplog: pytest.LogCaptureFixture) -> None:
+    for price in "19.25", "19.50":
+        client.bucket("values").set(key, {"price": Decimal(price)})
+    assert client.bucket("values").get(key) == {"price": 19.5}
+    assert caplog.text.count("will be refused") == 1

@@ -1,7 +1,15 @@
 import logging
+from functools import lru_cache
 from typing import Any
 
 log = logging.getLogger("gramme")
+
+TLS_REFUSED = "urn:gramme:problem:tls-refused"
+
+
+@lru_cache(maxsize=1_024)
+def warn_once(message: str) -> None:
+    log.warning(message)
 
 
 def is_transient(status: int | None) -> bool:
@@ -21,7 +29,7 @@ class GrammeError(Exception):
     @property
     def is_transient(self) -> bool:
         """Whether the cluster was unreachable or busy, so that a later call may succeed."""
-        return is_transient(self.status)
+        return is_transient(self.status) and self.problem.get("type") != TLS_REFUSED
 
 
 class RequestFailedError(GrammeError):

@@ -1,6 +1,7 @@
 """What the session backends for Django and Flask share."""
 
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import Any
@@ -8,7 +9,7 @@ from typing import Any
 from gramme._arguments import MAX_TTL_SECONDS
 from gramme._blocking.bucket import Bucket
 from gramme._blocking.client import Gramme
-from gramme._errors import RequestFailedError, log
+from gramme._errors import ConditionFailedError, RequestFailedError, log
 from gramme._transport.attempts import Call
 from gramme._transport.runtime import run
 
@@ -18,6 +19,14 @@ _SETUP_SECONDS = 10
 """Making a bucket strong can take longer than a cache's timeout."""
 _MARGIN_SECONDS = 600
 """An expired session is kept for this long, so that a request in progress can tell its expiry from a logout."""
+
+
+@dataclass(frozen=True)
+class Original:
+    """A session as a request has loaded or last saved it."""
+
+    text: str
+    etag: str | None = None
 
 
 class StrongBucket:
@@ -58,37 +67,45 @@ class Sessions:
     decode: Callable[[str], Attributes]
     lifetime_seconds: Callable[[Attributes], float]
 
-    def load(self, session_id: str) -> tuple[Attributes, str] | None:
+    def load(self, session_id: str) -> tuple[Attributes, Original] | None:
         """Returns the attributes, and the original for `save`; None if the session is gone or unreadable."""
         stored = self.bucket.open().read(_key(session_id))
         now = self.bucket.client._transport.nodes.clock.now()
         if not stored or (stored.expires and stored.expires.timestamp() - _MARGIN_SECONDS <= now):
             return None
         attributes = self._read(stored.value)
-        return None if attributes is None else (attributes, stored.value.decode())
+        return None if attributes is None else (attributes, Original(stored.value.decode(), stored.etag))
 
     def create(self, session_id: str, attributes: Attributes) -> bool:
         """Returns False if the id is taken."""
         data = self.encode(attributes).encode()
         return self.bucket.open().set(_key(session_id), data, self._ttl(attributes), nx=True)
 
-    def save(self, session_id: str, attributes: Attributes, original: str | None) -> bool:
+    def save(self, session_id: str, attributes: Attributes, original: Original | None) -> bool:
         """Writes what has changed since `original`, so that concurrent requests keep each other's attributes.
 
         Returns False if the session was deleted, so that a late request can't undo a logout.
         """
-        merged = edited = self.decode(self.encode(attributes))
+        text = self.encode(attributes)
+        merged = edited = self.decode(text)
+        if original and original.etag:
+            with suppress(ConditionFailedError):
+                return self.bucket.open().set(_key(session_id), text.encode(), self._ttl(edited), etag=original.etag)
 
         def edit(stored: bytes | None) -> bytes | None:
             nonlocal merged
             if stored is None:
                 return None
-            is_overtaken = original is not None and stored != original.encode()
+            is_overtaken = original is not None and stored != original.text.encode()
             present = self._read(stored) if is_overtaken else None
-            merged = _merge(self.decode(original), edited, present) if original and present is not None else edited
+            merged = _merge(self.decode(original.text), edited, present) if original and present is not None else edited
             return self.encode(merged).encode()
 
         return self.bucket.open().update(_key(session_id), edit, lambda _: self._ttl(merged)) is not None
+
+    def renew(self, session_id: str) -> bool:
+        """Restarts the default lifetime. Returns False if the session was deleted."""
+        return self.bucket.open().renew(_key(session_id), self._ttl({}))
 
     def delete(self, session_id: str) -> bool:
         return self.bucket.open().delete(_key(session_id), xx=True)

@@ -5,7 +5,7 @@ from typing import Generic, TypeVar
 
 import gramme.asyncio as core
 from gramme._core.feed import Event
-from gramme._core.operation import Change, Key, Ttl
+from gramme._core.operation import Change, Indexed, Key, Ttl
 from gramme._core.ranges import Entry, Page
 from gramme._core.stored import Lookup, Stored
 from gramme._transport.runtime import run
@@ -72,7 +72,7 @@ class Bucket(Generic[T]):
         )
 
     def mset(self, values: Mapping[K, T], ex: Ttl | None = None) -> None:
-        """Writes the values concurrently, and not atomically."""
+        """Writes the values in batches, and not atomically."""
         run(self._core.mset(values, ex))
 
     def update(
@@ -105,6 +105,10 @@ class Bucket(Generic[T]):
         """Takes the conditions of `set`, so only with `xx` does it return False for a key without a value."""
         return run(self._core.delete(key, xx=xx, etag=etag, context=context))
 
+    def mdelete(self, keys: Iterable[Key]) -> None:
+        """Deletes the keys in batches, and not atomically."""
+        run(self._core.mdelete(keys))
+
     def delete_range(self, *, prefix: Key | None = None, start: Key | None = None, stop: Key | None = None) -> int:
         """Deletes the keys with a prefix, or a range of records, and returns how many values that were."""
         return run(self._core.delete_range(prefix=prefix, start=start, stop=stop))
@@ -128,11 +132,11 @@ class Bucket(Generic[T]):
     def query(
         self,
         index: str,
-        equals: str | float,
+        equals: Indexed,
         *,
         prefix: str | None = None,
-        start: str | float | None = None,
-        stop: str | float | None = None,
+        start: Indexed | None = None,
+        stop: Indexed | None = None,
         reverse: bool = False,
         page_size: int | None = None,
     ) -> Listing[T]:

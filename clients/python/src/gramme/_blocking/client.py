@@ -26,14 +26,31 @@ class Gramme(Client):
     _is_blocking = True
 
     @overload
-    def bucket(self, name: str, *, merge: Callable[[Any, Any], Any] | None = None) -> Bucket[Any]: ...
+    def bucket(
+        self, name: str, *, merge: Callable[[Any, Any], Any] | None = None, sortable_times: bool = False
+    ) -> Bucket[Any]: ...
     @overload
     def bucket(
-        self, name: str, kind: type[T] | Format[T], *, merge: Callable[[T, T], T] | None = None
+        self,
+        name: str,
+        kind: type[T] | Format[T],
+        *,
+        merge: Callable[[T, T], T] | None = None,
+        sortable_times: bool = False,
     ) -> Bucket[T]: ...
-    def bucket(self, name: str, kind: Any = None, *, merge: Callable[[Any, Any], Any] | None = None) -> Bucket[Any]:
-        """Values are plain JSON, or of a `kind` such as str, bytes or a dataclass. `merge` combines two siblings."""
-        return Bucket(core.Bucket(self._keyspace(name, kind, merge)))
+    def bucket(
+        self,
+        name: str,
+        kind: Any = None,
+        *,
+        merge: Callable[[Any, Any], Any] | None = None,
+        sortable_times: bool = False,
+    ) -> Bucket[Any]:
+        """Values are plain JSON, or of a `kind` such as str, bytes, a dataclass or a Pydantic model.
+
+        `merge` combines two siblings. `sortable_times` stores times in UTC, so that indexes sort them correctly.
+        """
+        return Bucket(core.Bucket(self._keyspace(name, kind, merge, sortable_times)))
 
     def ensure(self, bucket: str, **properties: Unpack[BucketProperties]) -> None:
         """Sets properties when a service starts. It keeps present indexes and streams, which others may need."""

@@ -9,7 +9,7 @@ from gramme._arguments import name_bytes
 from gramme._core.bulk import read_all, write_all
 from gramme._core.feed import Feed
 from gramme._core.keyspace import Keyspace
-from gramme._core.operation import Change, Key, Operation, Ttl
+from gramme._core.operation import Change, Indexed, Key, Operation, Ttl
 from gramme._core.ranges import Listing, delete_range
 from gramme._core.stored import Lookup, Stored, expiry_of, siblings_of
 from gramme._core.update import update
@@ -32,12 +32,11 @@ class Bucket(Generic[T]):
 
     async def get(self, key: Key) -> T | None:
         """Returns None if the key has no value."""
-        stored = await self.read(key)
-        return stored.value if stored else None
+        return self._keyspace.decoder.found(key, await self._keyspace.read(key))
 
     async def read(self, key: Key) -> Stored[T] | None:
         """Returns the value with its metadata, its expiry, and what a conditional write needs."""
-        return self._keyspace.decoder.stored(key, await self._send(self._keyspace.get(key)))
+        return self._keyspace.decoder.stored(key, await self._keyspace.read(key))
 
     async def mget(self, keys: Iterable[Key]) -> list[T | None]:
         """Returns the values in the order of the keys."""
@@ -45,7 +44,7 @@ class Bucket(Generic[T]):
 
     async def lookup(self, key: Key) -> Lookup[T]:
         """Does a `read`, and also tells whether the key's owners have confirmed the result."""
-        return self._keyspace.decoder.lookup(key, await self._send(self._keyspace.get(key)))
+        return self._keyspace.decoder.lookup(key, await self._keyspace.read(key))
 
     async def mlookup(self, keys: Iterable[Key]) -> list[Lookup[T]]:
         """Returns a lookup for each key, in their order."""
@@ -58,7 +57,7 @@ class Bucket(Generic[T]):
 
     async def ttl(self, key: Key) -> float | None:
         """Returns the seconds until the value expires: infinity if it never does, and None if there is no value."""
-        siblings = siblings_of(await self._send(self._keyspace.get(key)))
+        siblings = siblings_of(await self._keyspace.read(key))
         if expires := expiry_of(siblings):
             return max(0, expires.timestamp() - self._keyspace.transport.nodes.clock.now())
         return math.inf if siblings else None
@@ -86,7 +85,7 @@ class Bucket(Generic[T]):
         return await self._write(put if blind or nx or xx or etag or context else put.having(ifNoneMatch=_NO_ETAG))
 
     async def mset(self, values: Mapping[K, T], ex: Ttl | None = None) -> None:
-        """Writes the values concurrently, and not atomically."""
+        """Writes the values in batches, and not atomically."""
         puts = (self._keyspace.put(key, value, ex).having(ifNoneMatch=_NO_ETAG) for key, value in values.items())
         await write_all(self._keyspace, puts)
 
@@ -124,6 +123,12 @@ class Bucket(Generic[T]):
         """Takes the conditions of `set`, so only with `xx` does it return False for a key without a value."""
         return await self._write(self._keyspace.operation("delete", key).provided(xx=xx, etag=etag, context=context))
 
+    async def mdelete(self, keys: Iterable[Key]) -> None:
+        """Deletes the keys in batches, and not atomically."""
+        if isinstance(keys, str | bytes):
+            raise TypeError("mdelete takes a list of keys")
+        await write_all(self._keyspace, (self._keyspace.operation("delete", key) for key in keys))
+
     async def delete_range(
         self, *, prefix: Key | None = None, start: Key | None = None, stop: Key | None = None
     ) -> int:
@@ -153,18 +158,19 @@ class Bucket(Generic[T]):
     def query(
         self,
         index: str,
-        equals: str | float,
+        equals: Indexed,
         *,
         prefix: str | None = None,
-        start: str | float | None = None,
-        stop: str | float | None = None,
+        start: Indexed | None = None,
+        stop: Indexed | None = None,
         reverse: bool = False,
         page_size: int | None = None,
     ) -> Listing[T]:
         """Lists the values whose first field of the index equals this one. The range applies to the second field."""
         if not index or equals is None:
             raise ValueError("query needs the name of an index, and a value other than None")
-        bounds = {"index": index, "equals": equals, "prefix": prefix, "from": start, "to": stop}
+        bound = self._keyspace.bound
+        bounds = {"index": index, "equals": bound(equals), "prefix": prefix, "from": bound(start), "to": bound(stop)}
         return Listing(self._whole("query"), {**bounds, "reverse": reverse or None, "limit": page_size})
 
     def records(self, key: Key) -> Bucket[T]:

@@ -2,6 +2,8 @@ from __future__ import annotations
 
 import ssl
 from collections.abc import Callable, Sequence
+from copy import copy
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any, ClassVar, Literal, TypeVar, overload
 
 from gramme._arguments import Seconds, seconds
@@ -13,7 +15,7 @@ from gramme._core.properties import BucketProperties, Properties, bucket_name
 from gramme._core.stored import Decoder
 from gramme._core.transaction import Transaction
 from gramme._transport.nodes import Node, Nodes
-from gramme._transport.settings import TextOrPath, authorization_of, base_of, parse_urls, tls_of
+from gramme._transport.settings import TextOrPath, authorization_of, parse_urls, tls_of
 from gramme._transport.transport import Transport
 from gramme._values.formats import Format, format_of
 
@@ -56,7 +58,7 @@ class Client:
             raise ValueError(f"quorum must be sloppy, strict or local, not {quorum!r}")
         every = list(dict.fromkeys(near + parse_urls(remote)))
         self._transport = Transport(
-            Nodes([Node(base_of(url), is_remote=url not in near) for url in every]),
+            Nodes([Node(url.base, is_remote=url not in near) for url in every]),
             authorization_of(key, token, every),
             tls_of(ca, tls, every),
             seconds("timeout", timeout, most=86_400),
@@ -65,8 +67,22 @@ class Client:
         )
         self._properties = Properties(self._transport)
 
-    def _keyspace(self, bucket: str, kind: Any = None, merge: Callable[[Any, Any], Any] | None = None) -> Keyspace[Any]:
-        return Keyspace(self._transport, self._properties, bucket_name(bucket), Decoder(bucket, format_of(kind), merge))
+    def _keyspace(
+        self,
+        bucket: str,
+        kind: Any = None,
+        merge: Callable[[Any, Any], Any] | None = None,
+        sortable_times: bool = False,
+    ) -> Keyspace[Any]:
+        decoder = Decoder(bucket, format_of(kind, sortable_times), merge)
+        return Keyspace(self._transport, self._properties, bucket_name(bucket), decoder, sortable_times)
+
+    def _without_retries(self) -> Self:
+        """Returns a client with the same connections that asks each node only once."""
+        client = copy(self)
+        client._transport = replace(self._transport, retries=False)
+        client._properties = Properties(client._transport)
+        return client
 
 
 class Gramme(Client):
@@ -75,14 +91,31 @@ class Gramme(Client):
     _is_blocking = False
 
     @overload
-    def bucket(self, name: str, *, merge: Callable[[Any, Any], Any] | None = None) -> Bucket[Any]: ...
+    def bucket(
+        self, name: str, *, merge: Callable[[Any, Any], Any] | None = None, sortable_times: bool = False
+    ) -> Bucket[Any]: ...
     @overload
     def bucket(
-        self, name: str, kind: type[T] | Format[T], *, merge: Callable[[T, T], T] | None = None
+        self,
+        name: str,
+        kind: type[T] | Format[T],
+        *,
+        merge: Callable[[T, T], T] | None = None,
+        sortable_times: bool = False,
     ) -> Bucket[T]: ...
-    def bucket(self, name: str, kind: Any = None, *, merge: Callable[[Any, Any], Any] | None = None) -> Bucket[Any]:
-        """Values are plain JSON, or of a `kind` such as str, bytes or a dataclass. `merge` combines two siblings."""
-        return Bucket(self._keyspace(name, kind, merge))
+    def bucket(
+        self,
+        name: str,
+        kind: Any = None,
+        *,
+        merge: Callable[[Any, Any], Any] | None = None,
+        sortable_times: bool = False,
+    ) -> Bucket[Any]:
+        """Values are plain JSON, or of a `kind` such as str, bytes, a dataclass or a Pydantic model.
+
+        `merge` combines two siblings. `sortable_times` stores times in UTC, so that indexes sort them correctly.
+        """
+        return Bucket(self._keyspace(name, kind, merge, sortable_times))
 
     async def ensure(self, bucket: str, **properties: Unpack[BucketProperties]) -> None:
         """Sets properties when a service starts. It keeps present indexes and streams, which others may need."""

@@ -9,7 +9,8 @@ from gramme._core.stored import Decoder, Listed, expiry_of, listed_sibling, list
 from gramme._errors import GrammeError, log
 from gramme._transport.attempts import Call
 from gramme._transport.messages import Answer, Request, with_query
-from gramme._transport.runtime import Outcome, Runtime
+from gramme._transport.runtime import Runtime
+from gramme._transport.signals import Outcome
 
 T = TypeVar("T")
 
@@ -69,7 +70,9 @@ class Feed(Generic[T]):
             except GrammeError as error:
                 if polls and error.problem.get("streamEnded"):
                     continue
-                raise
+                if not error.is_transient:
+                    raise
+                answer = None  # Somebody has cancelled the poll's task.
             if answer:
                 page = answer.json()
                 for change in page["changes"]:

@@ -1,17 +1,20 @@
-from collections.abc import Mapping
+from collections.abc import Awaitable, Mapping
 from dataclasses import dataclass, replace
+from decimal import Decimal
 from functools import partial
 from typing import Generic, Literal, TypeVar
-from urllib.parse import quote
+from urllib.parse import quote, quote_from_bytes
 
 from gramme._arguments import name_bytes
-from gramme._core.operation import Change, Key, Operation, Ttl, metadata_field, ttl_field
+from gramme._core.operation import Change, Indexed, Key, Operation, Ttl, is_refused_for_times, metadata_field, ttl_field
 from gramme._core.properties import Properties
 from gramme._core.stored import Decoder
-from gramme._errors import ConditionFailedError
+from gramme._errors import ConditionFailedError, RequestFailedError, warn_once
 from gramme._transport.attempts import Call
-from gramme._transport.messages import Answer
+from gramme._transport.messages import Answer, Request
 from gramme._transport.transport import Transport
+from gramme._values.json_text import dumps, loads
+from gramme._values.times import is_instant
 
 T = TypeVar("T")
 
@@ -24,6 +27,7 @@ class Keyspace(Generic[T]):
     properties: Properties
     bucket: str
     decoder: Decoder[T]
+    sortable_times: bool
     parent: bytes | None = None
     """The key whose records these are."""
 
@@ -39,6 +43,15 @@ class Keyspace(Generic[T]):
         # With the bucket's own setting, a node might pick one of the siblings.
         return self.operation("get", key).having(resolve="siblings")
 
+    def read_request(self, key: Key) -> Request:
+        """Returns a `get` as a request of its own, without the cost of building an `Operation`."""
+        path = f"{self.range_path.removesuffix('/')}/{quote_from_bytes(name_bytes('a key', key), b'')}?resolve=siblings"
+        quorum = self.transport.quorum
+        return Request("GET", f"{path}&quorum={quorum}" if quorum else path, kind="get", takes_timeout=True)
+
+    def read(self, key: Key) -> Awaitable[Answer]:
+        return self.transport.send(self.transport.call(), self.read_request(key))
+
     def put(
         self, key: Key, value: T, ex: Ttl | None, metadata: Mapping[str, str] | None = None, *, old: bytes | None = None
     ) -> Operation:
@@ -53,7 +66,19 @@ class Keyspace(Generic[T]):
         return self.operation("patch", key).having(ttl=ttl_field(ex))
 
     def patch(self, key: Key, change: Change, ex: Ttl | None = None) -> Operation:
-        return self.renewal(key, ex).changing(change)
+        return self.renewal(key, ex).changing(change, self.sortable_times)
+
+    def bound(self, value: Indexed | None) -> str | float | None:
+        """Spells an argument of a query as the field is stored."""
+        if value is None or isinstance(value, str | bytes | int | float):
+            return value
+        if is_instant(value) and not self.sortable_times:
+            warn_once(
+                f"an index of {self.bucket} compares times as text, which is wrong if their offsets or fractions "
+                "differ. Write and query the bucket with sortable_times=True"
+            )
+        stored: str | float | Decimal = loads(dumps(value, sortable=self.sortable_times), decimals=True)
+        return str(stored) if isinstance(stored, Decimal) else stored
 
     async def send(
         self, call: Call, operation: Operation, *, returns_value: bool = False, is_urgent: bool = False
@@ -62,7 +87,12 @@ class Keyspace(Generic[T]):
         request = operation.to_request(
             self.transport.quorum, returns_value=returns_value, is_urgent=is_urgent, remembers_refusals=is_strong
         )
-        return await self.transport.send(call, request)
+        try:
+            return await self.transport.send(call, request)
+        except RequestFailedError as error:
+            if not (operation.older_body and is_refused_for_times(error)):
+                raise
+        return await self.send(call, operation.for_older_nodes(), returns_value=returns_value, is_urgent=is_urgent)
 
     async def try_send(self, call: Call, operation: Operation, **options: bool) -> Answer | None:
         """Returns None if the condition fails or the key has no value."""

@@ -1,15 +1,16 @@
 import math
-from time import monotonic
 from typing import Any
 from uuid import uuid4
 
 from gramme._arguments import name_bytes
+from gramme._clock import monotonic
 from gramme._core.keyspace import Keyspace
 from gramme._core.operation import Change, Operation
 from gramme._errors import GrammeError, OutcomeUnknownError, log
 from gramme._transport.attempts import Call
 from gramme._transport.messages import Answer
-from gramme._transport.runtime import Outcome, Runtime, Signal
+from gramme._transport.runtime import Runtime
+from gramme._transport.signals import Outcome, Signal
 
 _FENCES = 64
 _TRUSTED = 0.9

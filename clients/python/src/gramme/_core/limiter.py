@@ -10,7 +10,8 @@ from gramme._core.operation import Change, Key
 from gramme._core.stored import Stored
 from gramme._errors import GrammeError, OutcomeUnknownError
 from gramme._transport.attempts import Call
-from gramme._transport.runtime import Outcome, Runtime
+from gramme._transport.runtime import Runtime
+from gramme._transport.signals import Outcome
 
 
 @dataclass(frozen=True)
@@ -35,6 +36,14 @@ class _Claim:
     is_abandoned: bool = False
 
 
+@dataclass
+class _Batch:
+    """The claims that wait for the next request for their key."""
+
+    job: Outcome[None]
+    claims: list[_Claim] = field(default_factory=list)
+
+
 class RateLimiter:
     """An exact limit for fixed windows, each of which begins with its first permit.
 
@@ -51,25 +60,33 @@ class RateLimiter:
         window = b"rate:%d:%s" % (self._window_seconds, name_bytes("a key", key))
         claim = _Claim(whole_number("permits", permits, self._limit), self._keyspace.transport.call())
         runtime, name = claim.call.runtime, (self._keyspace.bucket, window, self._limit)
-        with runtime.mutex:
-            if name not in runtime.batches:
-                runtime.start(partial(self._serve, runtime, name, window))
-            runtime.batches.setdefault(name, []).append(claim)
         try:
-            # The margin lets the request's own error arrive, which says more.
-            if not await runtime.wait(1.05 * claim.call.left, claim.outcome):
-                raise OutcomeUnknownError(f"the cluster did not decide on the permits for {key!r} in time", 0)
+            while True:
+                with runtime.mutex:
+                    if not (batch := runtime.batches.get(name)) or batch.job.is_set:
+                        batch = runtime.batches[name] = _Batch(
+                            runtime.start(partial(self._serve, runtime, name, window))
+                        )
+                    batch.claims.append(claim)
+                # The margin lets the request's own error arrive, which says more.
+                await runtime.wait(1.05 * claim.call.left, claim.outcome, batch.job)
+                if claim.outcome.is_set:
+                    return claim.outcome.result()
+                # If somebody has cancelled the job before it took this claim, another job can serve it.
+                if not (batch.job.is_set and claim in batch.claims and claim.call.spare > 0):
+                    raise OutcomeUnknownError(f"the cluster did not decide on the permits for {key!r} in time", 0)
         finally:
             claim.is_abandoned = True
-        return claim.outcome.result()
 
     async def _serve(self, runtime: Runtime, name: Hashable, window: bytes) -> None:
         await runtime.wait(0)  # An eager task would otherwise run before its first claim is added.
         while True:
             with runtime.mutex:
-                if not (claims := [claim for claim in runtime.batches.pop(name, []) if not claim.is_abandoned]):
+                batch = runtime.batches[name]
+                claims, batch.claims = [claim for claim in batch.claims if not claim.is_abandoned], []
+                if not claims:
+                    del runtime.batches[name]
                     return
-                runtime.batches[name] = []
             try:
                 verdicts = await self._decide(claims[-1].call, window, claims)
             except Exception as error:

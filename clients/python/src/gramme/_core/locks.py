@@ -1,15 +1,17 @@
 import math
+import sys
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from functools import partial
-from time import monotonic
 from typing import Any
 
 from gramme._arguments import Seconds, seconds, whole_number
+from gramme._clock import monotonic
 from gramme._core.keyspace import Keyspace
 from gramme._core.lease import Lease
-from gramme._errors import GrammeError, LockBusyError, LockLostError, RequestFailedError
-from gramme._transport.runtime import Outcome, chance
+from gramme._errors import GrammeError, LockBusyError, LockLostError, RequestFailedError, log
+from gramme._transport.runtime import chance
+from gramme._transport.signals import Outcome
 
 _FIRST_PAUSE_SECONDS, _MAX_PAUSE_SECONDS = 0.01, 0.25
 
@@ -32,6 +34,14 @@ class LockState:
 
 class Lock(LockState):
     """A lock that this process has acquired. It renews itself until it is released or lost."""
+
+    def __del__(self) -> None:
+        # It is not released here, because a program may hold a lock for its whole life without keeping the object.
+        if not sys.is_finalizing() and self.is_held:
+            log.warning(
+                "the lock %s was never released, and is renewed until the client is closed. Use `with locks.lock(...)`",
+                self._lease.name,
+            )
 
     async def wait_lost(self, timeout: Seconds = math.inf) -> bool:
         """Returns True as soon as the lock is lost, or False after its release or the timeout."""

@@ -5,13 +5,18 @@ import re
 from base64 import b64encode
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
+from datetime import date, time
 from decimal import Decimal
+from enum import Enum
 from typing import Any, Literal, TypedDict
 from urllib.parse import quote
+from uuid import UUID
 
 from gramme._arguments import Seconds, seconds
+from gramme._errors import RequestFailedError, warn_once
 from gramme._transport.messages import JSON_BODY, Request, headers_of, with_query
 from gramme._values.json_text import dumps, fields_of
+from gramme._values.times import is_instant
 
 Key = str | bytes
 """Text, which stands for its UTF-8, or any bytes. A listing gives bytes only if they are not text."""
@@ -19,9 +24,12 @@ Key = str | bytes
 Ttl = Seconds | Literal["never"]
 """The time until a value expires. A fraction of a second is rounded up."""
 
+Indexed = str | float | Decimal | date | time | UUID | Enum
+"""The value of an indexed field."""
+
 
 class Tests(TypedDict, total=False):
-    """Tests of one field, all of which must pass."""
+    """Tests of one field, all of which must pass. A `datetime` with an offset is compared as an instant."""
 
     equals: object
     notEquals: object
@@ -55,6 +63,15 @@ def pointer(*names: str) -> str:
     return "".join("/" + name.replace("~", "~0").replace("/", "~1") for name in names)
 
 
+def _tests_of_times(tests: object) -> list[str]:
+    return [name for name, operand in tests.items() if is_instant(operand)] if isinstance(tests, Mapping) else []
+
+
+def is_refused_for_times(error: RequestFailedError) -> bool:
+    """Whether a member is too old to compare times as instants."""
+    return error.status == 400 and "asTimes" in str(error.problem)
+
+
 def ttl_field(ex: Ttl | None) -> str | None:
     if ex is None:
         return None
@@ -70,7 +87,7 @@ def metadata_field(metadata: Mapping[str, str] | None) -> dict[str, str] | None:
     return dict(metadata) if metadata else None
 
 
-@dataclass(frozen=True)
+@dataclass
 class Operation:
     """An operation on one value, in a request of its own or in a transaction. A patch without a body is a renewal."""
 
@@ -81,17 +98,34 @@ class Operation:
     body: bytes | None = None
     fields: Mapping[str, Any] = field(default_factory=dict)
     """Those of a batch's operation."""
+    older_body: bytes | None = None
+    """The change without `asTimes`, if it has that."""
 
     def having(self, **fields: Any) -> Operation:
-        return replace(
-            self, fields={name: each for name, each in {**self.fields, **fields}.items() if each is not None}
-        )
+        present = {name: each for name, each in {**self.fields, **fields}.items() if each is not None}
+        return Operation(self.op, self.bucket, self.key, self.sort, self.body, present, self.older_body)
 
-    def changing(self, change: Change) -> Operation:
+    def changing(self, change: Change, sortable_times: bool = False) -> Operation:
         if not isinstance(change, Change):
             raise TypeError("pass a Change, such as Change(increment={'/visits': 1})")
         parts = {name.removeprefix("only_"): part for name, part in fields_of(change).items() if part is not None}
-        return replace(self, body=dumps(parts)).having(contentType="application/json")
+        changed = replace(self, body=dumps(parts, sortable=sortable_times)).having(contentType="application/json")
+        if isinstance(tests := change.only_if, Mapping) and any(map(_tests_of_times, tests.values())):
+            parts["if"] = {
+                name: {**each, "asTimes": times} if (times := _tests_of_times(each)) else each
+                for name, each in tests.items()
+            }
+            return replace(changed, body=dumps(parts, sortable=sortable_times), older_body=changed.body)
+        return changed
+
+    def for_older_nodes(self) -> Operation:
+        if not self.older_body:
+            return self
+        warn_once(
+            f"conditions in {self.bucket} compare times as text, which is wrong if their offsets or fractions differ. "
+            "Upgrade all nodes to 0.8 or later"
+        )
+        return replace(self, body=self.older_body, older_body=None)
 
     def provided(
         self, *, nx: bool = False, xx: bool = False, etag: str | None = None, context: str | None = None
@@ -112,7 +146,7 @@ class Operation:
         traits.update(kind=self.op, is_write=self.op != "get", is_dated=is_dated, takes_timeout=True)
         if "expires" in self.fields:  # Only a batch takes an exact expiry.
             path = with_query("/v1/batch", {"quorum": quorum})
-            return Request("POST", path, JSON_BODY, operation=self.to_json(), **traits)
+            return Request("POST", path, JSON_BODY, operations=[self.to_json()], **traits)
         names = "/".join(quote(name, safe="") for name in (self.key, self.sort) if name)
         path = with_query(f"/v1/kv/{self.bucket}/{names}", {"quorum": quorum, "resolve": self.fields.get("resolve")})
         headers = headers_of(self.fields) | ({"prefer": "return=representation"} if returns_value else {})

@@ -1,8 +1,8 @@
 import re
 from collections.abc import Mapping, Sequence
-from time import monotonic
 from typing import Any, Literal, TypedDict
 
+from gramme._clock import monotonic
 from gramme._errors import RequestFailedError, log
 from gramme._transport.attempts import Call
 from gramme._transport.messages import JSON_BODY, Request

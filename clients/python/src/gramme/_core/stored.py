@@ -9,7 +9,7 @@ from gramme._core.operation import Key
 from gramme._errors import UnreadableValueError
 from gramme._transport.messages import METADATA, Answer
 from gramme._values.formats import Format
-from gramme._values.json_text import parse_time
+from gramme._values.times import parse_time
 
 T = TypeVar("T")
 
@@ -72,7 +72,7 @@ def siblings_of(answer: Answer) -> list[Sibling]:
     if answer.status != 200:
         return listed_siblings(answer.json()) if answer.status == 300 else []
     headers = answer.headers
-    metadata = {name.removeprefix(METADATA): value for name, value in headers.items() if name.startswith(METADATA)}
+    metadata = {name.removeprefix(METADATA): headers[name] for name in headers if name.startswith(METADATA)}
     return [Sibling(answer.body, headers.get("content-type", ""), metadata, headers.get("gramme-expires"))]
 
 
@@ -91,11 +91,7 @@ class Decoder(Generic[T]):
     merge: Callable[[T, T], T] | None
 
     def value(self, key: Key, siblings: list[Sibling]) -> T:
-        try:
-            values = [self.format.decode(sibling.data) for sibling in siblings]
-        except Exception as error:
-            message = f"{key!r} in {self.bucket} can't be read: {error}. A bucket of bytes reads any value"
-            raise UnreadableValueError(message) from error
+        values = [self._decode(key, sibling.data) for sibling in siblings]
         if self.merge:
             return reduce(self.merge, values)
         if all(sibling.data == siblings[0].data for sibling in siblings):
@@ -104,6 +100,11 @@ class Decoder(Generic[T]):
             f"{key!r} in {self.bucket} has {len(values)} siblings. Give the bucket a merge function, "
             "or set its conflict_policy to merge or last-write-wins"
         )
+
+    def found(self, key: Key, answer: Answer) -> T | None:
+        if answer.status == 200:
+            return self._decode(key, answer.body)
+        return self.value(key, siblings) if (siblings := siblings_of(answer)) else None
 
     def lookup(self, key: Key, answer: Answer) -> Lookup[T]:
         return Lookup(self.stored(key, answer), answer.is_unconfirmed)
@@ -119,3 +120,10 @@ class Decoder(Generic[T]):
             {name: value for sibling in siblings for name, value in sibling.metadata.items()},
             expiry_of(siblings),
         )
+
+    def _decode(self, key: Key, data: bytes) -> T:
+        try:
+            return self.format.decode(data)
+        except Exception as error:
+            message = f"{key!r} in {self.bucket} can't be read: {error}. A bucket of bytes reads any value"
+            raise UnreadableValueError(message) from error

@@ -6,10 +6,11 @@ from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from gramme._core.keyspace import Keyspace
 from gramme._core.locks import LockState
-from gramme._core.operation import Change, Key, Operation, Tests, Ttl
+from gramme._core.operation import Change, Key, Operation, Tests, Ttl, is_refused_for_times
 from gramme._core.stored import Decoder, Stored
-from gramme._errors import OutcomeUnknownError
-from gramme._transport.messages import JSON_BODY, Request
+from gramme._errors import OutcomeUnknownError, RequestFailedError
+from gramme._transport.attempts import Call
+from gramme._transport.messages import JSON_BODY, Answer, Request
 from gramme._transport.transport import Transport
 
 if TYPE_CHECKING:
@@ -69,7 +70,7 @@ class Steps:
     ) -> Self:
         """Tests a key without writing it."""
         check = bucket._keyspace.operation("check", key).provided(nx=nx, xx=xx, etag=etag)
-        return self._add(check.changing(Change(only_if=only_if)) if only_if else check)
+        return self._add(check.changing(Change(only_if=only_if), bucket._keyspace.sortable_times) if only_if else check)
 
     def holding(self, lock: LockState) -> Self:
         """Requires that the lock is still held at the moment of the commit, however long this process has paused."""
@@ -89,7 +90,24 @@ class Steps:
         self._is_sent = True
         if not self._steps:
             return []
-        body = json.dumps([operation.to_json() for operation, _ in self._steps]).encode()
+        call, operations = self._transport.call(), [operation for operation, _ in self._steps]
+        try:
+            answers = await self._send(call, operations)
+        except RequestFailedError as error:
+            if not is_refused_for_times(error):
+                raise
+            answers = await self._send(call, [operation.for_older_nodes() for operation in operations])
+        reads = []
+        for (operation, decoder), answer in zip(self._steps, answers, strict=True):
+            if answer.status == 0 or (decoder and not answer.is_success):
+                message = f"a result of the transaction is missing: {answer.description}"
+                raise OutcomeUnknownError(message, answer.status, answer.problem)
+            if decoder:
+                reads.append(decoder.stored(operation.key, answer))
+        return reads
+
+    async def _send(self, call: Call, operations: list[Operation]) -> list[Answer]:
+        body = json.dumps([operation.to_json() for operation in operations]).encode()
         request = Request(
             "POST",
             "/v1/transactions",
@@ -101,15 +119,7 @@ class Steps:
             retry_seconds=_RETRY_SECONDS,
             remembers_refusals=_always,
         )
-        answers = (await self._transport.send(self._transport.call(), request)).split(len(self._steps))
-        reads = []
-        for (operation, decoder), answer in zip(self._steps, answers, strict=True):
-            if answer.status == 0 or (decoder and not answer.is_success):
-                message = f"a result of the transaction is missing: {answer.description}"
-                raise OutcomeUnknownError(message, answer.status, answer.problem)
-            if decoder:
-                reads.append(decoder.stored(operation.key, answer))
-        return reads
+        return (await self._transport.send(call, request)).split(len(operations))
 
 
 class Transaction(Steps):

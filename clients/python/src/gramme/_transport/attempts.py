@@ -1,22 +1,32 @@
 """The attempts of one request, by the rules of docs/internals/writing-once.md."""
 
-import json
-import math
+from collections.abc import Mapping
 from contextlib import suppress
-from time import monotonic
-from uuid import uuid4
+from dataclasses import dataclass
+from functools import partial
+from itertools import count
 
-from gramme._errors import ConditionFailedError, GrammeError, OutcomeUnknownError, RequestFailedError, is_transient
-from gramme._transport.messages import Answer, Request, with_query
+from gramme._clock import monotonic
+from gramme._errors import (
+    TLS_REFUSED,
+    ConditionFailedError,
+    GrammeError,
+    OutcomeUnknownError,
+    RequestFailedError,
+    is_transient,
+)
+from gramme._transport.copies import Copies, Dates
+from gramme._transport.exchange import Exchange, ask_once
+from gramme._transport.messages import Answer, Request
 from gramme._transport.nodes import Node, Nodes
 from gramme._transport.runtime import Runtime, chance
+from gramme._transport.signals import Outcome
 
 _PATIENCE = 0.3
-"""The share of the timeout that one node gets. It leaves time for a third node if two do not answer."""
+"""The share of the timeout after which the next attempt begins. It leaves time for a third one."""
 _FIRST_READ_SECONDS = 0.25
 _FIRST_COPY_SECONDS = 0.3
 """A dated write's first attempt is valid for this long, and no second one may be sent earlier."""
-_MAX_NODE_TIMEOUT_MILLIS = 60_000
 
 
 def backoff(rounds: int) -> float:
@@ -49,89 +59,151 @@ class Call:
         await self.runtime.wait(min(seconds, self.spare))
 
 
-class _Dates:
-    """The header `Gramme-Attempt`, which keeps a copy that waits in a frozen node from undoing later writes."""
-
-    def __init__(self, cluster_seconds: float, delay: float) -> None:
-        self._first_millis = int(1_000 * cluster_seconds) + 1
-        self._hedge_millis = self._first_millis + math.ceil(1_000 * delay)
-        self.retry_at = monotonic() + delay + 0.002
-
-    def header(self, patience: float, *, is_first: bool) -> str:
-        extra_millis = 0 if is_first else math.ceil(1_000 * (max(0, monotonic() - self.retry_at) + patience))
-        return f"{self._first_millis} {self._hedge_millis} {self._hedge_millis + extra_millis}"
+@dataclass(eq=False)
+class _Attempt:
+    node: Node
+    exchange: Exchange
+    parts: list[int]
+    is_first: bool
+    """Whether no earlier copy can act."""
+    began: float
 
 
 class Attempts:
     """Asks one node after the other, and backs off between rounds.
 
-    An attempt is abandoned before the next begins, so the first never wins after a later one, and needs no reminder.
+    A silent attempt stays in flight while the next begins, because a slow answer looks just like a dead connection.
+    A retry of a batch has only the operations that have not succeeded.
     """
 
-    def __init__(self, nodes: Nodes, call: Call, request: Request) -> None:
+    def __init__(self, nodes: Nodes, call: Call, request: Request, headers: Mapping[str, str]) -> None:
         self._nodes = nodes
         self._call = call.limited_to(request.retry_seconds) if request.is_write else call
         self._request = request
-        self._idempotency_key = str(uuid4()) if request.is_write else None
+        self._copies = Copies(request, headers)
+        self._parts = list(range(len(request.operations) or 1))
+        self._in_flight: dict[Outcome[Answer], _Attempt] = {}
+        self._latest: _Attempt | None = None
         self._wants_dates = request.is_dated
-        self._dates: _Dates | None = None
-        self._copies = 0
+        self._dates: Dates | None = None
         self._may_have_acted = False
         self._retry_after = 0
-        self._last = Answer.none("", "the timeout passed before the request was sent")
+        self._refused_by_tls: set[Node] = set()
+        self._failure: Answer | None = None
+        self._verdict: Answer | None = None
 
-    async def run(self) -> Answer:
-        """Returns a success, siblings or a missing key, or raises."""
-        call, rounds = self._call, 0
-        while True:
-            for node in self._nodes.order(call.runtime):
-                if self._dates and self._may_have_acted:
-                    await call.pause(self._dates.retry_at - monotonic())
+    async def run(self, *, retries: bool) -> Answer:
+        """Returns a success, siblings or a missing key, or raises. Without `retries`, it asks each node once."""
+        try:
+            await self._ask_in_rounds(retries)
+            while retries and self._in_flight and not self._verdict and self._call.left > 0:
+                await self._collect(self._call.deadline)
+        finally:
+            for attempt in self._in_flight.values():
+                self._failed(attempt.exchange.abandon())
+        answer = self._verdict or self._failure or Answer.none("", "the timeout passed before the request was sent")
+        if answer.is_success:
+            return answer
+        raise await self._error(answer)
+
+    async def _ask_in_rounds(self, retries: bool) -> None:
+        call = self._call
+        for rounds in count():
+            for node in (order := self._nodes.order(call.runtime)):
+                if self._dates and (self._may_have_acted or self._in_flight):
+                    await self._pause(self._dates.retry_at - monotonic())
                 # The process may also have been paused beyond the retry window.
-                if call.spare <= 0:
-                    raise await self._error(self._last)
-                answer = await self._ask(node)
-                if answer.is_success:
-                    return answer
-                if not (answer.is_late or is_transient(answer.status)):
-                    raise await self._error(answer)
-                self._failed(answer)
-            pause = self._retry_after + backoff(rounds)
-            if pause >= call.spare:
-                raise await self._error(self._last)
-            await call.pause(pause)
-            self._retry_after, rounds = 0, rounds + 1
+                if self._verdict or call.spare <= 0:
+                    return
+                await self._ask(node)
+                if self._verdict:
+                    return
+            if self._failure and self._refused_by_tls.issuperset(order):
+                self._failure.problem.update(type=TLS_REFUSED, hint="Check the URL, and the setting ca or tls")
+                self._verdict = self._failure
+            pause, self._retry_after = self._retry_after + backoff(rounds), 0
+            if pause >= call.spare or not retries:
+                return
+            await self._pause(pause)
 
-    async def _ask(self, node: Node) -> Answer:
+    async def _ask(self, node: Node) -> None:
         call, request = self._call, self._request
         patience = min(call.left, _PATIENCE * call.timeout + request.hold_seconds)
-        copy = self._copy(patience)
-        if request.kind and not request.is_write and self._copies == 0:
-            patience = min(patience, max(_FIRST_READ_SECONDS, self._nodes.slow_seconds(node, request.kind)))
-        self._copies += 1
-        began = monotonic()
-        answer = await call.runtime.connections.send(node.url, copy, max(0.001, patience))
-        self._nodes.clock.heard(answer)
-        if request.operation and answer.is_success:
-            [answer] = answer.split(1)
-        self._nodes.judge(node, request.kind, answer, monotonic() - began)
-        return answer
+        is_quick_read = not request.is_write and not self._latest
+        attempt = self._latest = self._begin(node, patience)
+        answer = None
+        if request.kind and is_quick_read and patience > _FIRST_READ_SECONDS:
+            answer = await attempt.exchange.advance(attempt.began + _FIRST_READ_SECONDS)
+            if not answer:
+                patience = min(patience, max(_FIRST_READ_SECONDS, self._nodes.slow_seconds(node, request.kind)))
+        end = min(call.deadline, attempt.began + patience)
+        if answer or (not self._in_flight and (answer := await attempt.exchange.advance(end))):
+            self._settle(attempt, answer)
+            return
+        outcome = attempt.exchange.in_background(call.deadline)
+        self._in_flight[outcome] = attempt
+        while outcome in self._in_flight and not self._verdict:
+            if monotonic() >= end and not outcome.is_set:
+                attempt.exchange.distrust()
+                self._nodes.judge(node, request.kind, Answer.none(node.url, "timed out"), patience)
+                return
+            await self._collect(end)
 
-    def _copy(self, patience: float) -> Request:
-        request, clock = self._request, self._nodes.clock
-        if not self._may_have_acted:
+    def _begin(self, node: Node, patience: float) -> _Attempt:
+        call, clock = self._call, self._nodes.clock
+        if is_first := not (self._may_have_acted or self._in_flight):
             # No copy is left that could act late, so the write starts over.
             is_dated = self._wants_dates and clock.is_known
-            self._dates = _Dates(clock.now(), min(patience, _FIRST_COPY_SECONDS)) if is_dated else None
-        attempt = self._dates.header(patience, is_first=not self._may_have_acted) if self._dates else None
+            self._dates = Dates(clock.now(), min(patience, _FIRST_COPY_SECONDS)) if is_dated else None
+        dates = self._dates.header(call.deadline, is_first=is_first) if self._dates else None
         # The node gives up first, and can then say whether it has written anything.
-        millis = min(_MAX_NODE_TIMEOUT_MILLIS, max(1, int(patience * 2_000 / 3)))
-        path = with_query(request.path, {"timeout": millis if request.takes_timeout else None})
-        if request.operation:
-            operation = {**request.operation, **_present({"idempotencyKey": self._idempotency_key, "attempt": attempt})}
-            return Request(request.method, path, request.headers, json.dumps([operation]).encode())
-        headers = _present({"idempotency-key": self._idempotency_key, "gramme-attempt": attempt})
-        return Request(request.method, path, {**request.headers, **headers}, request.body)
+        node_seconds = max(patience * 2 / 3, call.spare if self._nodes.is_single else 0)
+        exchange = Exchange(call.runtime, node.url, self._copies.make(self._parts, node_seconds, dates))
+        return _Attempt(node, exchange, self._parts, is_first, monotonic())
+
+    async def _pause(self, seconds: float) -> None:
+        end = monotonic() + min(seconds, self._call.spare)
+        while not self._verdict and monotonic() < end:
+            await self._collect(end)
+
+    async def _collect(self, end: float) -> None:
+        await self._call.runtime.wait(end - monotonic(), *self._in_flight)
+        for outcome in [outcome for outcome in self._in_flight if outcome.is_set]:
+            attempt = self._in_flight.pop(outcome)
+            self._settle(attempt, attempt.exchange.abandon(str(outcome.error)) if outcome.error else outcome.result())
+
+    def _settle(self, attempt: _Attempt, answer: Answer) -> None:
+        self._nodes.clock.heard(answer)
+        if answer.is_success and not self._request.is_write:
+            self._nodes.judge(attempt.node, self._request.kind, answer, monotonic() - attempt.began)
+            self._verdict, self._parts = answer, []
+            return
+        size = len(attempt.parts)
+        answers = answer.split(size) if self._request.operations and answer.is_success else [answer] * size
+        self._nodes.judge(attempt.node, self._request.kind, answers[0], monotonic() - attempt.began)
+        if answer.is_refused_by_tls:
+            self._refused_by_tls.add(attempt.node)
+        won, self._parts = [], self._parts.copy()
+        for part, each in zip(attempt.parts, answers, strict=True):
+            if part not in self._parts:
+                continue
+            if each.is_success:
+                won.append(part)
+                self._parts.remove(part)
+                if not self._parts:
+                    self._verdict = each
+            elif each.is_late or is_transient(each.status):
+                self._failed(each)
+            else:
+                self._verdict = each
+        if won and self._dates and attempt.is_first and attempt is not self._latest:
+            self._remind(attempt.node, won, self._dates)
+
+    def _remind(self, winner: Node, parts: list[int], dates: Dates) -> None:
+        """A key that has seen a second attempt remembers the write for longer, and so recognises the losing copy."""
+        runtime, seconds = self._call.runtime, _PATIENCE * self._call.timeout
+        copy = self._copies.make(parts, seconds, dates.header(monotonic() + seconds, is_first=False))
+        runtime.start(partial(ask_once, runtime, winner.url, copy, seconds))
 
     def _failed(self, answer: Answer) -> None:
         self._may_have_acted |= self._request.is_write and answer.is_indeterminate
@@ -139,10 +211,10 @@ class Attempts:
             self._retry_after = max(self._retry_after, int(seconds))
         if answer.is_late:
             self._wants_dates = False
-            self._last = Answer.none(answer.url, answer.description)
-        elif answer.status != 0 or self._last.status == 0:
+            self._failure = Answer.none(answer.url, answer.description)
+        elif answer.status != 0 or not self._failure or self._failure.status == 0:
             # A node's own explanation says more than another's silence.
-            self._last = answer
+            self._failure = answer
 
     async def _error(self, answer: Answer) -> GrammeError:
         message = f"{answer.url}{self._request.path}: {answer.description}"
@@ -156,7 +228,3 @@ class Attempts:
             with suppress(GrammeError):
                 return await self._request.remembers_refusals()
         return False
-
-
-def _present(fields: dict[str, str | None]) -> dict[str, str]:
-    return {name: value for name, value in fields.items() if value}

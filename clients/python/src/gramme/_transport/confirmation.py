@@ -1,5 +1,4 @@
-from time import monotonic
-
+from gramme._clock import monotonic
 from gramme._transport.attempts import Call
 from gramme._transport.messages import Answer, Request
 from gramme._transport.transport import Transport

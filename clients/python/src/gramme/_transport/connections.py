@@ -1,128 +1,149 @@
-"""HTTP over httpx's transports, which neither follow redirects, nor decompress values, nor use proxies."""
+"""Byte streams over TCP or TLS, blocking and for asyncio. A wait that times out leaves the stream intact."""
 
+import asyncio
+import re
+import socket
 import ssl
 from abc import ABC, abstractmethod
+from collections import deque
 from contextlib import suppress
-from functools import lru_cache
-from time import monotonic
-from typing import Generic, TypeVar
+from typing import cast
 
-import httpx
+from gramme._clock import monotonic
 
-from gramme._transport.messages import Answer, Request
-
-C = TypeVar("C")
-
-_LIMITS = httpx.Limits(max_connections=1, keepalive_expiry=30)
-_parse = lru_cache(maxsize=1_024)(httpx.URL)
+_CHUNK_BYTES = 1 << 16
+_NOT_READY = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
+_TLS_REFUSAL = re.compile(r"CERTIFICATE|UNKNOWN_CA|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION")
 
 
-class _Deadline:
-    """httpx has a timeout for each phase of a request. This gives each phase only the time that is left."""
-
-    def __init__(self, seconds: float) -> None:
-        self._end = monotonic() + seconds
-        self.timeouts = dict.fromkeys(("connect", "write", "read"), seconds)
-        self.is_sent = False
-
-    def check(self) -> None:
-        if (left := self._end - monotonic()) <= 0:
-            raise TimeoutError("timed out")
-        self.timeouts.update(write=left, read=left)
-
-    def trace(self, event: str, _details: object) -> None:
-        if event.endswith("_headers.started"):
-            self.check()
-            self.is_sent = True
-
-    async def atrace(self, event: str, details: object) -> None:
-        self.trace(event, details)
+def is_refused_by_tls(error: BaseException) -> bool:
+    """Whether the two sides disagree on certificates or on the protocol, which no retry can cure."""
+    return isinstance(error, ssl.SSLError) and bool(_TLS_REFUSAL.search(str(error)))
 
 
-class Connections(ABC, Generic[C]):
-    """Keeps a transport for each connection, because a shared one scans all its connections for each request."""
+class Connection(ABC):
+    @abstractmethod
+    def write(self, data: bytes) -> None:
+        """Doesn't wait. The rest is sent during `read`."""
 
-    def __init__(self, tls: ssl.SSLContext) -> None:
-        self._tls = tls
-        self._idle: dict[str, list[C]] = {}
-        self._is_closed = False
+    @abstractmethod
+    async def read(self, end: float) -> bytes | None:
+        """Returns no bytes if the peer has closed the connection, and None if none have come by the time `end`."""
 
-    async def send(self, url: str, request: Request, seconds: float) -> Answer:
-        """Asks one node once. A failure is an answer with the status 0."""
-        deadline, base = _Deadline(seconds), _parse(url)
-        # As part of the URL, the keys "." and ".." would be normalised away.
-        extensions = {"timeout": deadline.timeouts, "target": base.raw_path.rstrip(b"/") + request.path.encode()}
-        sent = httpx.Request(request.method, base, headers=request.headers, content=request.body, extensions=extensions)
-        idle = self._idle.setdefault(url, [])
+    @abstractmethod
+    def is_idle(self, *, probes: bool) -> bool:
+        """Whether it is open, with nothing left to send or to read. Without `probes`, it makes no system call."""
+
+    @abstractmethod
+    def close(self) -> None: ...
+
+
+class BlockingConnection(Connection):
+    def __init__(self, address: tuple[str, int], tls: ssl.SSLContext | None, name: str, seconds: float) -> None:
+        self._unsent = memoryview(b"")
+        self._socket = socket.socket(socket.AF_INET6 if ":" in address[0] else socket.AF_INET)
         try:
-            connection = idle.pop()
-        except IndexError:
-            connection = self._open()
+            self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            self._socket.settimeout(seconds)
+            self._socket.connect(address)
+            if tls:
+                self._socket = _secured(self._socket, tls, name)
+        except BaseException:
+            self.close()
+            raise
+
+    def write(self, data: bytes) -> None:
+        self._unsent = memoryview(data)
+
+    async def read(self, end: float) -> bytes | None:
+        if self._unsent:
+            self._send(end)
+        self._limit(end)
         try:
-            response, body = await self._exchange(connection, sent, deadline)
-        except BaseException as error:
-            if not isinstance(error, GeneratorExit):
-                await self._close(connection)
-            if not isinstance(error, httpx.TransportError | OSError):
+            return self._socket.recv(_CHUNK_BYTES)
+        except TimeoutError as error:
+            if error.errno:  # The kernel has given up on the connection.
                 raise
-            return Answer.none(url, str(error) or type(error).__name__, may_have_arrived=deadline.is_sent)
-        idle.append(connection)
-        if self._is_closed:
-            await self.close()
-        return Answer(url, response.status_code, dict(response.headers.items()), body)
+            return None
 
-    async def close(self) -> None:
-        self._is_closed = True
-        for idle in list(self._idle.values()):
-            with suppress(IndexError):  # Another thread may take the last one.
-                while idle:
-                    await self._close(idle.pop())
+    def _send(self, end: float) -> None:
+        # A server may refuse a large request without reading it. The read finds its response, or the failure.
+        try:
+            while self._unsent and self._limit(end):
+                self._unsent = self._unsent[self._socket.send(self._unsent[:_CHUNK_BYTES]) :]
+        except OSError:
+            return
 
-    @abstractmethod
-    def _open(self) -> C: ...
+    def _limit(self, end: float) -> bool:
+        """Returns whether time is left. Setting the timeout is a system call, so one that is nearly right stays."""
+        left = end - monotonic()
+        if not 0.9 * left < (self._socket.gettimeout() or 0) < 1.02 * left:
+            self._socket.settimeout(max(0.001, left))
+        return left > 0
 
-    @abstractmethod
-    async def _close(self, connection: C) -> None: ...
+    def is_idle(self, *, probes: bool) -> bool:
+        if self._unsent or not probes:
+            return not self._unsent
+        try:
+            self._socket.settimeout(0)
+            self._socket.recv(1)
+        except OSError as error:
+            return isinstance(error, _NOT_READY)
+        return False
 
-    @abstractmethod
-    async def _exchange(
-        self, connection: C, request: httpx.Request, deadline: _Deadline
-    ) -> tuple[httpx.Response, bytes]: ...
-
-
-class BlockingConnections(Connections[httpx.HTTPTransport]):
-    def _open(self) -> httpx.HTTPTransport:
-        return httpx.HTTPTransport(self._tls, limits=_LIMITS)
-
-    async def _close(self, connection: httpx.HTTPTransport) -> None:
-        connection.close()
-
-    async def _exchange(
-        self, connection: httpx.HTTPTransport, request: httpx.Request, deadline: _Deadline
-    ) -> tuple[httpx.Response, bytes]:
-        request.extensions["trace"] = deadline.trace
-        response, chunks = connection.handle_request(request), list[bytes]()
-        for chunk in response.iter_raw():
-            if chunks:
-                deadline.check()
-            chunks.append(chunk)
-        return response, b"".join(chunks)
+    def close(self) -> None:
+        self._socket.close()
 
 
-class AsyncioConnections(Connections[httpx.AsyncHTTPTransport]):
-    def _open(self) -> httpx.AsyncHTTPTransport:
-        return httpx.AsyncHTTPTransport(self._tls, limits=_LIMITS)
+def _secured(plain: socket.socket, tls: ssl.SSLContext, name: str) -> socket.socket:
+    if not isinstance(tls, ssl.SSLContext) and ssl.SSLSocket.__module__.startswith("gevent"):
+        # The context is older than gevent's patch, as with `gunicorn --preload`, so its own method would fail.
+        tls.sslsocket_class = ssl.SSLSocket
+        return ssl.SSLContext.wrap_socket(tls, plain, server_hostname=name)
+    return tls.wrap_socket(plain, server_hostname=name)
 
-    async def _close(self, connection: httpx.AsyncHTTPTransport) -> None:
-        await connection.aclose()
 
-    async def _exchange(
-        self, connection: httpx.AsyncHTTPTransport, request: httpx.Request, deadline: _Deadline
-    ) -> tuple[httpx.Response, bytes]:
-        request.extensions["trace"] = deadline.atrace
-        response, chunks = await connection.handle_async_request(request), list[bytes]()
-        async for chunk in response.aiter_raw():
-            if chunks:
-                deadline.check()
-            chunks.append(chunk)
-        return response, b"".join(chunks)
+class AsyncioConnection(Connection, asyncio.Protocol):
+    _transport: asyncio.Transport
+
+    def __init__(self) -> None:
+        self._received: deque[bytes | Exception] = deque()
+        self._woken = asyncio.Event()
+
+    def connection_made(self, transport: asyncio.BaseTransport) -> None:
+        self._transport = cast(asyncio.Transport, transport)
+
+    def data_received(self, data: bytes | Exception) -> None:
+        self._received.append(data)
+        self._woken.set()
+
+    def eof_received(self) -> None:
+        self.data_received(b"")
+
+    def connection_lost(self, error: Exception | None) -> None:
+        self.data_received(error or b"")
+
+    def write(self, data: bytes) -> None:
+        if not self._transport.is_closing():
+            self._transport.write(data)
+
+    async def read(self, end: float) -> bytes | None:
+        if not self._received:
+            # `asyncio.wait_for` can swallow a cancellation before Python 3.12.
+            self._woken.clear()
+            timer = asyncio.get_running_loop().call_later(end - monotonic(), self._woken.set)
+            try:
+                await self._woken.wait()
+            finally:
+                timer.cancel()
+        data = self._received.popleft() if self._received else None
+        if isinstance(data, Exception):
+            raise data
+        return data
+
+    def is_idle(self, *, probes: bool) -> bool:
+        return not (self._received or self._transport.is_closing() or self._transport.get_write_buffer_size())
+
+    def close(self) -> None:
+        with suppress(RuntimeError):  # The event loop is closed.
+            self._transport.abort()

@@ -2,7 +2,7 @@ from __future__ import annotations
 
 import json
 from base64 import b64decode
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
@@ -33,15 +33,16 @@ def headers_of(fields: Mapping[str, Any]) -> dict[str, str]:
 def with_query(path: str, parameters: Mapping[str, str | bytes | float | None]) -> str:
     """Appends the parameters that have a value."""
     for name, value in parameters.items():
-        if not isinstance(value, str | bytes | int | float | None):
+        if value is None:
+            continue
+        if not isinstance(value, str | bytes | int | float):
             raise TypeError(f"{value!r} must be a string or a number, as it is stored")
-        if value is not None:
-            text = value if isinstance(value, str | bytes) else json.dumps(value)
-            path += f"{'&' if '?' in path else '?'}{name}={quote(text, safe='')}"
+        text = value if isinstance(value, str | bytes) else json.dumps(value)
+        path += f"{'&' if '?' in path else '?'}{name}={quote(text, safe='')}"
     return path
 
 
-@dataclass(frozen=True)
+@dataclass
 class Request:
     """A request that any node can serve, and what its attempts need to know of it."""
 
@@ -49,8 +50,8 @@ class Request:
     path: str
     headers: Mapping[str, str] = field(default_factory=dict)
     body: bytes | None = None
-    operation: Mapping[str, Any] | None = None
-    """Sent as a batch of one, in place of the body."""
+    operations: Sequence[Mapping[str, Any]] = ()
+    """Writes of different keys, which are sent as a batch in place of the body."""
     kind: str | None = None
     """Requests of one kind take about the same time, so they show which nodes are slow."""
     is_write: bool = False
@@ -76,6 +77,7 @@ class Answer:
     headers: Mapping[str, str]
     body: bytes
     problem: dict[str, Any] = field(default_factory=dict)
+    is_refused_by_tls: bool = False
 
     def __post_init__(self) -> None:
         if self.status > 300 and not self.problem:

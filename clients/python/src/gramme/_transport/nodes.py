@@ -3,11 +3,13 @@
 import math
 from dataclasses import dataclass, field
 from functools import partial
-from time import monotonic, time
+from time import time
 
+from gramme._clock import monotonic
 from gramme._errors import is_transient
+from gramme._transport.exchange import ask_once
 from gramme._transport.messages import Answer, Request
-from gramme._transport.runtime import Runtime, chance
+from gramme._transport.runtime import Runtime
 
 _SAMPLES = 3
 """A single slow answer is usually due to the request or to a garbage collection."""
@@ -58,33 +60,40 @@ class Nodes:
 
     def __init__(self, nodes: list[Node]) -> None:
         self.clock = ClusterClock()
+        self.is_single = len(nodes) == 1
         self._nodes = nodes
 
     def order(self, runtime: Runtime) -> list[Node]:
+        if self.is_single:
+            return self._nodes.copy()
         for node in self._nodes:
             if (node.is_silent or node.slower_than) and monotonic() - node.checked_at > _PROBE_PAUSE_SECONDS:
                 node.checked_at = monotonic()
                 runtime.start(partial(self._probe, runtime, node), is_essential=False)
         # A slow node of this site is still better than a healthy one in another.
-        return sorted(self._nodes, key=lambda node: (node.is_silent, node.is_remote, bool(node.slower_than), chance()))
+        return sorted(
+            self._nodes, key=lambda node: (node.is_silent, node.is_remote, bool(node.slower_than), runtime.chance())
+        )
 
     def slow_seconds(self, node: Node, kind: str) -> float:
         """Returns from when an answer of this node is slow, compared with the median of the quickest other one."""
-        peers = (peer for peer in self._nodes if peer is not node and not (peer.is_silent or peer.is_remote))
-        medians = (sorted(last)[len(last) // 2] for peer in peers if (last := peer.latencies.get(kind)))
-        return max(_LEAST_SLOW_SECONDS, _SLOW_FACTOR * min(medians, default=math.inf))
+        quickest = math.inf
+        for peer in self._nodes:
+            if peer is not node and not (peer.is_silent or peer.is_remote) and (last := peer.latencies.get(kind)):
+                quickest = min(quickest, sorted(last)[len(last) // 2])
+        return max(_LEAST_SLOW_SECONDS, _SLOW_FACTOR * quickest)
 
     def judge(self, node: Node, kind: str | None, answer: Answer, seconds: float) -> None:
         node.is_silent, node.checked_at = answer.status == 0, monotonic()
         if kind:
             latency = math.inf if is_transient(answer.status) else seconds
             last = node.latencies[kind] = (*node.latencies.get(kind, ()), latency)[-_SAMPLES:]
-            limit = self.slow_seconds(node, kind)
+            limit = self.slow_seconds(node, kind) if latency > _LEAST_SLOW_SECONDS else math.inf
             node.slower_than = limit if len(last) == _SAMPLES and min(last) > limit else None
 
     async def _probe(self, runtime: Runtime, node: Node) -> None:
         began = monotonic()
-        answer = await runtime.connections.send(node.url, Request("GET", "/v1/ring/node"), _PROBE_SECONDS)
+        answer = await ask_once(runtime, node.url, Request("GET", "/v1/ring/node"), _PROBE_SECONDS)
         node.is_silent = is_transient(answer.status)
         if monotonic() - began < (node.slower_than or 0):
             node.slower_than = None

@@ -6,46 +6,68 @@ import ssl
 from base64 import b64encode
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from dataclasses import dataclass, field
+from ipaddress import ip_address
 from pathlib import Path
-
-import httpx
+from urllib.parse import quote, unquote, urlsplit
 
 TextOrPath = str | os.PathLike[str]
 
 _SECRET = re.compile(r"[!-~]{32,}")
 
 
-def parse_urls(given: str | Sequence[str]) -> list[httpx.URL]:
-    # A comma separates URLs, unless it is part of a password.
-    texts = re.split(r",(?![^/]*@)", given if isinstance(given, str) else ",".join(given or ()))
-    return [_parse_url(text.strip()) for text in texts if text.strip()]
+@dataclass(frozen=True)
+class Url:
+    is_secure: bool
+    host: str
+    port: int
+    authority: str
+    path: str
+    """Without a final slash."""
+    login: str = field(repr=False)
+
+    @property
+    def base(self) -> str:
+        return f"{'https' if self.is_secure else 'http'}://{self.authority}{self.path}"
+
+    @property
+    def is_numeric(self) -> bool:
+        with suppress(ValueError):
+            return bool(ip_address(self.host))
+        return False
 
 
-def _parse_url(text: str) -> httpx.URL:
-    with suppress(httpx.InvalidURL, UnicodeError):
-        url = httpx.URL(text)
-        is_plain = re.fullmatch(r"(?i)https?://([^/?#]*@)?[^\s?#@]+", text)
-        if is_plain and url.host.encode("idna") and 0 < (url.port or 1) < 65_536:
-            return url
+def parse_urls(given: str | Sequence[str]) -> list[Url]:
+    # A comma separates URLs, unless it is part of a password. Django also allows a semicolon.
+    texts = re.split(
+        r"(?i),(?![^/]*@)|;(?=\s*(?:https?://|$))", given if isinstance(given, str) else ",".join(given or ())
+    )
+    return [parse_url(text.strip()) for text in texts if text.strip()]
+
+
+def parse_url(text: str) -> Url:
+    with suppress(ValueError):
+        url = urlsplit(re.sub(r"(?<=//)[^/?#]*(?=@)", lambda login: quote(login[0], safe=":%"), text))
+        is_plain = re.fullmatch(r"(?i)https?://([^/?#]*@)?[^\s?#@]+", text) and text.isprintable()
+        if is_plain and (host := (url.hostname or "").encode("idna").decode()):
+            default = 443 if url.scheme == "https" else 80
+            port = url.port or default
+            authority = (f"[{host}]" if ":" in host else host) + ("" if port == default else f":{port}")
+            path = quote(url.path.rstrip("/"), safe="/%:;=!$&'()*+")
+            login = unquote(f"{url.username}:{url.password or ''}") if url.username or url.password else ""
+            return Url(url.scheme == "https", host, port, authority, path, login)
     shown = re.sub(r"(?s)^(\w+://)?.*@", r"\1", text)
     advice = "with an IPv6 address in brackets" if shown == text else "and percent-encode the password"
     raise ValueError(f"invalid URL '{shown}'. Use http://HOST:PORT, {advice}")
 
 
-def base_of(url: httpx.URL) -> str:
-    """Returns the URL without a password or a final slash."""
-    return f"{url.scheme}://{url.netloc.decode()}{url.raw_path.decode().rstrip('/')}"
-
-
-def authorization_of(
-    key: TextOrPath | None, token: Callable[[], str] | None, urls: list[httpx.URL]
-) -> Callable[[], str]:
+def authorization_of(key: TextOrPath | None, token: Callable[[], str] | None, urls: list[Url]) -> Callable[[], str]:
     """Returns a function that gives the `Authorization` header; empty if there is none."""
     if token is not None:
         if key or not callable(token):
             raise TypeError("give either a key, or a function as token")
         return lambda: _bearer(token())
-    basic = (f"Basic {b64encode(f'{url.username}:{url.password}'.encode()).decode()}" for url in urls if url.userinfo)
+    basic = (f"Basic {b64encode(url.login.encode()).decode()}" for url in urls if url.login)
     header = _bearer(_secret_of(key)) if key else next(basic, "")
     return lambda: header
 
@@ -77,13 +99,13 @@ def _read_text(file: TextOrPath) -> str:
     return data.decode("utf-16" if data[:1] in (b"\xfe", b"\xff") else "utf-8-sig", errors="replace")
 
 
-def tls_of(ca: TextOrPath | None, tls: ssl.SSLContext | None, urls: list[httpx.URL]) -> ssl.SSLContext:
+def tls_of(ca: TextOrPath | None, tls: ssl.SSLContext | None, urls: list[Url]) -> ssl.SSLContext | None:
     if (ca and tls) or not isinstance(tls, ssl.SSLContext | None):
         raise TypeError("give either ca, or an ssl.SSLContext as tls")
-    if all(url.scheme == "http" for url in urls):
+    if not any(url.is_secure for url in urls):
         if ca or tls:
             raise ValueError("ca and tls have no effect on URLs with http://. Write https://")
-        return ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # Saves loading the system's certificates.
+        return None
     if not ca:
         return tls or ssl.create_default_context()
     pem = ca if isinstance(ca, str) and "-----BEGIN" in ca else _read_text(ca)

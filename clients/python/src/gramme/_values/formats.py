@@ -1,10 +1,15 @@
 from collections.abc import Callable, Mapping
+from contextlib import suppress
 from dataclasses import dataclass, is_dataclass
-from datetime import datetime
+from decimal import Decimal
 from typing import Any, Generic, TypeVar
 
+from gramme._errors import warn_once
 from gramme._values.hints import build
-from gramme._values.json_text import dumps, fields_of, loads, name_of
+from gramme._values.json_text import dumps, dumps_plain, fields_of, loads
+from gramme._values.models import fields_of_model, is_model
+from gramme._values.overlay import overlay
+from gramme._values.times import is_instant
 
 T = TypeVar("T")
 
@@ -18,18 +23,47 @@ class Format(Generic[T]):
     decode: Callable[[bytes], T]
 
     def rewrite(self, stored: bytes, edited: T) -> bytes:
-        """Encodes a value that `update` has made from the stored one."""
+        """Encodes a value that `update` has made from the stored one. JSON keeps the fields that `decode` ignores."""
+        data = self.encode(edited)
+        if "json" not in self.content_type.lower() or not isinstance(data, bytes):
+            return data
+        try:
+            found, before, after = (loads(each, decimals=True) for each in (stored, self._recoded(stored), data))
+        except Exception:  # It is no JSON after all, or `encode` refuses the old value.
+            return data
+        if found == before:
+            return data
+        merged = dumps(overlay(found, before, after, is_json=True))
+        with suppress(Exception):
+            if self._recoded(merged) == data or not _difference(self.decode(data), self.decode(merged)):
+                return merged
+        warn_once("update drops stored fields that a Format does not write, because they would change the new value")
+        return data
+
+    def _recoded(self, data: bytes) -> bytes:
+        return self.encode(self.decode(data))
+
+
+class _Lossless(Format[Any]):
+    def rewrite(self, stored: bytes, edited: Any) -> bytes:
         return self.encode(edited)
 
 
+@dataclass(frozen=True)
 class _TypedJson(Format[Any]):
+    sortable_times: bool
+
     def rewrite(self, stored: bytes, edited: Any) -> bytes:
-        """Keeps the fields that the classes lack, which another service or a newer release may have written."""
         self.encode(edited)  # Refuses what would not come back.
-        return dumps(_overlay(loads(stored, decimals=True), self.decode(stored), edited))
+        data = dumps(overlay(loads(stored, decimals=True), self.decode(stored), edited), sortable=self.sortable_times)
+        if difference := _difference(edited, self.decode(data)):
+            raise TypeError(f"value{difference}, because of a stored field that the class does not write. Use set")
+        return data
 
 
-def format_of(kind: Any) -> Format[Any]:
+def format_of(kind: Any, sortable_times: bool = False) -> Format[Any]:
+    if sortable_times and (isinstance(kind, Format) or kind in (str, bytes)):
+        raise TypeError("sortable_times needs values that the client converts to JSON, such as dataclasses or models")
     if isinstance(kind, Format):
         return kind
     if isinstance(kind, str):
@@ -43,12 +77,16 @@ def format_of(kind: Any) -> Format[Any]:
         return loads(data) if kind is None else build(kind, loads(data, decimals=True))
 
     def encode(value: Any) -> bytes:
-        data = dumps(value)
+        if (kind is None or type(value) is (dict if kind == dict[str, Any] else kind)) and (data := dumps_plain(value)):
+            return data
+        data = dumps(value, sortable=sortable_times)
         if difference := _difference(value, decode(data)):
             raise TypeError(f"value{difference}. Convert it, or declare its type, as in bucket(name, MyDataclass)")
         return data
 
-    return (Format if kind is None else _TypedJson)("application/json", encode, decode)
+    if kind is None:
+        return _Lossless("application/json", encode, decode)
+    return _TypedJson("application/json", encode, decode, sortable_times)
 
 
 def _only(value: Any, *kinds: type) -> Any:
@@ -61,62 +99,19 @@ def _difference(given: Any, read: Any) -> str | None:
     """Says where two values differ. A dataclass's own `==` may ignore fields, or be missing."""
     if is_dataclass(given) and type(given) is type(read):
         given, read = fields_of(given), fields_of(read)
+    elif is_model(type(given)) and type(given) is type(read):
+        given, read = fields_of_model(given), fields_of_model(read)
     elif isinstance(read, list | tuple) and isinstance(given, type(read)):
         given, read = dict(enumerate(given)), dict(enumerate(read))
-    elif isinstance(given, datetime) and isinstance(read, datetime):
-        given, read = given.isoformat(), read.isoformat()
+    elif is_instant(given) and is_instant(read) and not given - read:
+        return None  # `==` is false in the hour that the end of daylight saving time repeats.
+    elif isinstance(given, Decimal) and isinstance(read, int | float) and given == read:
+        warn_once(
+            "a Decimal in plain JSON is read as a float or an int, and other digits, such as 19.99, will be refused. "
+            "Declare its type, as in bucket(name, MyDataclass)"
+        )
     if isinstance(given, Mapping) and isinstance(read, Mapping):
         if given.keys() != read.keys():
             return " has keys that would be read as another type"
         return next((f"[{key!r}]{found}" for key in given if (found := _difference(given[key], read[key]))), None)
     return None if given == read else f" ({type(given).__name__}) would be read as a different {type(read).__name__}"
-
-
-def _overlay(stored: Any, before: Any, after: Any) -> Any:
-    """Applies the changes from `before` to `after` to the JSON from which `before` was built."""
-    if dumps(before) == dumps(after):
-        return stored
-    unknown = {}
-    if is_dataclass(before) and type(before) is type(after) and isinstance(stored, dict):
-        unknown, before, after = stored, fields_of(before), fields_of(after)
-    if all(isinstance(each, Mapping) for each in (stored, before, after)):
-        return unknown | {
-            name_of(key): _overlay(stored[name_of(key)], before[key], value)
-            if key in before and name_of(key) in stored
-            else value
-            for key, value in after.items()
-        }
-    if all(isinstance(each, list | tuple) for each in (stored, before, after)) and len(stored) == len(before):
-        return _overlay_elements(stored, before, after)
-    if isinstance(after, set | frozenset):
-        _refuse_loss(stored, dumps(before))
-    return after
-
-
-def _overlay_elements(stored: Any, before: Any, after: Any) -> list[Any]:
-    unused: dict[bytes, list[Any]] = {}
-    for found, element in zip(stored, before, strict=True):
-        unused.setdefault(dumps(element), []).append(found)
-    elements, has_new = [], False
-    for element in after:
-        same = unused.get(dumps(element))
-        has_new |= not same
-        elements.append(same.pop(0) if same else element)
-    if has_new:
-        # Nothing tells whether a new element is an edited old one, which should keep its other fields.
-        for known, gone in unused.items():
-            _refuse_loss(gone, known)
-    return elements
-
-
-def _refuse_loss(stored: Any, known: bytes) -> None:
-    if lost := _names_in(stored) - _names_in(loads(known)):
-        raise TypeError(
-            f"update would drop {sorted(lost)} from the elements of an array. Add these fields to the class"
-        )
-
-
-def _names_in(found: Any) -> set[str]:
-    if isinstance(found, dict):
-        return set(found) | _names_in(list(found.values()))
-    return {name for each in found for name in _names_in(each)} if isinstance(found, list) else set()

@@ -1,17 +1,27 @@
 """JSON that keeps every digit, and spells times, UUIDs and bytes as the Java client does."""
 
 import json
-import re
 from base64 import b64encode
+from collections import deque
 from collections.abc import Mapping
 from dataclasses import fields, is_dataclass
-from datetime import date, datetime, time
+from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
+from ipaddress import IPv4Address, IPv4Network, IPv6Address, IPv6Network
+from itertools import chain
+from pathlib import PurePath
 from typing import Any
 from uuid import UUID
 
-_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False).encode
+from gramme._values.models import is_model, tree_of
+from gramme._values.times import duration_text, time_text
+
+WRITTEN_AS_STR = (UUID, PurePath, IPv4Address, IPv6Address, IPv4Network, IPv6Network)
+
+_SCALARS = frozenset((str, int, float, bool, type(None)))
+_MAX_PLAIN_DEPTH = 100
+_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode
 
 
 class _RoundedFloat(float):
@@ -22,26 +32,53 @@ class _RoundedFloat(float):
 
 def float_of(number: str | Decimal) -> float:
     nearest = float(number)
-    if Decimal(repr(nearest)) == Decimal(number):
+    if (shortest := repr(nearest)) == number or Decimal(shortest) == Decimal(number):
         return nearest
     rounded = _RoundedFloat(nearest)
     rounded.exact = Decimal(number)
     return rounded
 
 
+_with_floats = json.JSONDecoder(parse_float=float_of).decode
+_with_decimals = json.JSONDecoder(parse_float=Decimal).decode
+
+
 def loads(data: bytes, *, decimals: bool = False) -> Any:
-    return json.loads(data.decode("utf-8-sig"), parse_float=Decimal if decimals else float_of)
+    return (_with_decimals if decimals else _with_floats)(data.decode().removeprefix("\ufeff"))
 
 
-def dumps(value: object) -> bytes:
+def dumps_plain(value: object) -> bytes | None:
+    """Encodes a value that has only JSON's own types, and so needs no reading back. Returns None for any other."""
+    try:
+        data = _encode(value).encode()
+    except (TypeError, ValueError, RecursionError):
+        return None
+    # The encoder also takes tuples, subclasses and numbers as keys. Going level by level keeps most loops in C.
+    level: list[Any] = [value]
+    for _ in range(_MAX_PLAIN_DEPTH):
+        if _SCALARS.issuperset(map(type, level)):
+            return data
+        nested = [each for each in level if type(each) not in _SCALARS]
+        objects = [each for each in nested if type(each) is dict]
+        arrays = [each for each in nested if type(each) is list] if len(objects) < len(nested) else []
+        if len(objects) + len(arrays) < len(nested) or not {str}.issuperset(map(type, set().union(*objects))):
+            break
+        level = list(chain.from_iterable(map(dict.values, objects)))
+        for array in arrays:
+            level += array
+    return None
+
+
+def dumps(value: object, *, sortable: bool = False) -> bytes:
+    """With `sortable`, times are spelled so that their text has the order of their instants."""
     try:
         # A lone surrogate becomes JSON's escape for it.
-        return _text(value).encode(errors="backslashreplace")
+        return _text(value, sortable).encode(errors="backslashreplace")
     except RecursionError:
         raise ValueError("the value contains itself, or is nested too deeply for JSON") from None
 
 
-def _text(value: object) -> str:
+def _text(value: object, sortable: bool = False) -> str:
     if isinstance(value, _RoundedFloat):
         return str(value.exact)
     if value is None or isinstance(value, str | int | float):
@@ -49,12 +86,12 @@ def _text(value: object) -> str:
     if isinstance(value, Decimal) and value.is_finite():
         return str(value)
     if isinstance(value, Mapping):
-        return "{" + ",".join(f"{_encode(name_of(name))}:{_text(each)}" for name, each in value.items()) + "}"
-    if isinstance(value, list | tuple):
-        return f"[{','.join(map(_text, value))}]"
+        return "{" + ",".join(f"{_encode(name_of(name))}:{_text(each, sortable)}" for name, each in value.items()) + "}"
+    if isinstance(value, list | tuple | deque):
+        return f"[{','.join(_text(each, sortable) for each in value)}]"
     if isinstance(value, set | frozenset):
-        return f"[{','.join(sorted(map(_text, value)))}]"
-    return _text(_simplified(value))
+        return f"[{','.join(sorted(_text(each, sortable) for each in value))}]"
+    return _text(time_text(value, sortable) if isinstance(value, date | time) else _simplified(value), sortable)
 
 
 def _simplified(value: object) -> object:
@@ -62,9 +99,11 @@ def _simplified(value: object) -> object:
         return value.value
     if is_dataclass(value) and not isinstance(value, type):
         return fields_of(value)
-    if isinstance(value, date | time):
-        return re.sub(r"\+00:00$", "Z", value.isoformat())
-    if isinstance(value, UUID):
+    if is_model(type(value)):
+        return tree_of(value)
+    if isinstance(value, timedelta):
+        return duration_text(value)
+    if isinstance(value, WRITTEN_AS_STR):
         return str(value)
     if isinstance(value, bytes):
         return b64encode(value).decode()
@@ -78,13 +117,3 @@ def name_of(key: object) -> str:
 
 def fields_of(instance: Any) -> dict[str, Any]:
     return {field.name: getattr(instance, field.name) for field in fields(instance)}
-
-
-def iso_text(text: str) -> str:
-    """Python 3.10 parses neither a Z, nor a fraction of any length, nor Java's name of a zone."""
-    text = re.sub(r"Z$", "+00:00", re.sub(r"\[.+\]$", "", text))
-    return re.sub(r"\.(\d+)", lambda fraction: "." + fraction[1][:6].ljust(6, "0"), text)
-
-
-def parse_time(text: str) -> datetime:
-    return datetime.fromisoformat(iso_text(text))

@@ -24,6 +24,7 @@ class Breaker:
 
     def __init__(self, bucket: StrongBucket) -> None:
         self._bucket = bucket
+        self._impatient = StrongBucket(bucket.client._without_retries(), bucket.name)
         self._mutex = threading.Lock()
         self._is_down = False
         self._is_recovering = False
@@ -37,6 +38,10 @@ class Breaker:
 
     def is_stale(self, key: str) -> bool:
         return key in self._stale
+
+    def open(self) -> Bucket[bytes]:
+        """Is for calls that can't be skipped. During an outage, they raise after one attempt at each node."""
+        return (self._impatient if self._is_down else self._bucket).open()
 
     def run(self, work: Callable[[Bucket[bytes]], T], writes: Collection[str] = ()) -> T | None:
         """Returns None if the cluster is unavailable."""

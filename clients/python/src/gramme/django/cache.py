@@ -57,12 +57,14 @@ class GrammeCache(BaseCache):
         entries = {names[key]: _encode(value) for key, value in data.items()}
 
         def write(bucket: Bucket[bytes]) -> bool:
-            bucket.mset(entries, ttl)
+            if ttl:
+                bucket.mset(entries, ttl)
+            else:
+                bucket.mdelete(entries)
             return True
 
         try:
-            if ttl:
-                return [] if self._breaker.run(write, entries) else list(data)
+            return [] if self._breaker.run(write, entries) else list(data)
         except GrammeError as error:
             if error.status != 413:
                 raise
@@ -88,7 +90,7 @@ class GrammeCache(BaseCache):
             raise TypeError(f"delta must be an integer, not {delta!r}")
         change = Change(only_if={"": {"atLeast": -(2**64)}}, increment={"": int(delta)})
         try:
-            return int(self._bucket.open().patch_and_get(self._fresh_name(key, version), change))
+            return int(self._breaker.open().patch_and_get(self._fresh_name(key, version), change))
         except (ConditionFailedError, RequestFailedError) as error:
             if error.status not in (409, 412):
                 raise
@@ -96,11 +98,15 @@ class GrammeCache(BaseCache):
 
     def delete(self, key: Any, version: int | None = None) -> bool:
         """Is tried even during an outage, and raises if it fails, because the entry would stay."""
-        return self._bucket.open().delete(self._name(key, version), xx=True)
+        return self._breaker.open().delete(self._name(key, version), xx=True)
+
+    def delete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
+        if names := [self._name(key, version) for key in keys]:
+            self._breaker.open().mdelete(names)
 
     def clear(self) -> None:
         """Deletes the entries with this cache's KEY_PREFIX."""
-        self._bucket.open().delete_range(prefix=self._namespace)
+        self._breaker.open().delete_range(prefix=self._namespace)
 
     async def aincr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
         # The inherited method reads and writes back, which is not atomic.
@@ -113,6 +119,9 @@ class GrammeCache(BaseCache):
         self, data: Mapping[Any, Any], timeout: Any = DEFAULT_TIMEOUT, version: int | None = None
     ) -> list[Any]:
         return await sync_to_async(self.set_many)(data, timeout, version)
+
+    async def adelete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
+        await sync_to_async(self.delete_many)(keys, version)
 
     @property
     def _breaker(self) -> Breaker:

@@ -4,13 +4,12 @@ from django.conf import settings
 from django.contrib.sessions.backends.base import VALID_KEY_CHARS, CreateError, SessionBase, UpdateError
 from django.utils.crypto import get_random_string
 
-from gramme._sessions import Attributes, Sessions
+from gramme._sessions import Attributes, Original, Sessions
 from gramme.django._settings import client_options, shared_bucket
 
 
 class SessionStore(SessionBase):
-    _original: str | None = None
-    """The session as this request has loaded or last saved it."""
+    _original: Original | None = None
 
     def exists(self, session_key: str | None) -> bool:
         return bool(session_key and self._sessions.load(session_key))
@@ -36,7 +35,7 @@ class SessionStore(SessionBase):
                 raise CreateError
         elif not self._sessions.save(self.session_key, attributes, self._original):
             raise UpdateError
-        self._original = self.encode(attributes)
+        self._original = Original(self.encode(attributes))
 
     def clear(self) -> None:
         super().clear()

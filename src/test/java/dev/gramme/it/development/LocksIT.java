@@ -40,7 +40,7 @@ class LocksIT {
 
     @Test
     void contenders_in_three_languages_never_commit_with_an_outdated_token_under_pauses_and_kills() throws Exception {
-        Python.require("httpx");
+        Python.require();
         Path typescript = buildTypeScriptContenders();
         try (TestCluster cluster = TestCluster.start(directory, 3, "--partitions", "8");
                 Gramme gramme = Gramme.connect(cluster.node(3).url())) {

@@ -16,12 +16,14 @@ final class Python {
         if (System.getenv("PYTHON") == null) {
             Prerequisites.requirePrograms("python3");
         }
-        ProcessBuilder check =
-                command("-c", "import importlib.util as u, sys; assert all(map(u.find_spec, sys.argv[1:]))");
+        ProcessBuilder check = command(
+                "-c",
+                "import importlib.util as u, sys; assert sys.version_info >= (3, 10)"
+                        + " and all(map(u.find_spec, sys.argv[1:]))");
         check.command().addAll(List.of(modules));
         Prerequisites.require(
                 check.start().waitFor() == 0,
-                "needs Python with " + List.of(modules) + " (see docs/internals/testing.md)");
+                "needs Python 3.10 or later with " + List.of(modules) + " (see docs/internals/testing.md)");
     }
 
     static ProcessBuilder command(String... arguments) {

@@ -8,6 +8,7 @@ import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.testing.Prerequisites;
+import dev.gramme.testing.network.NetworkCases;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,8 +16,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs the release's wheel outside the checkout, and runs the client's tests, its manual and Django on that. */
@@ -32,7 +35,8 @@ class PythonClientIT {
 
     @BeforeAll
     static void installWheel() throws Exception {
-        Python.require("httpx", "django", "flask", "gunicorn", "hatchling", "pip", "pytest");
+        Python.require("django", "flask", "gunicorn", "hatchling", "pip", "pytest");
+        Python.require("freezegun", "gevent", "opentelemetry.sdk", "pydantic");
         workspace = new Workspace(directory);
         client = workspace.copy("clients/python");
         workspace.run(new ProcessBuilder(".ci/release/wheel.sh", directory.toString()));
@@ -52,6 +56,11 @@ class PythonClientIT {
                     .containsExactlyElementsOf(matches("# => (.*)", manual));
             workspace.run(python(cluster.urls(), "-m", "pytest", "-q", "--tb=short"));
         }
+    }
+
+    @TestFactory
+    List<DynamicContainer> both_clients_survive_the_faults_of_a_network() throws Exception {
+        return List.of(networkCases("blocking"), networkCases("asyncio"));
     }
 
     @Test
@@ -84,6 +93,9 @@ class PythonClientIT {
                     .map(node -> "https://" + node.http())
                     .collect(Collectors.joining(",")));
             python.environment().putAll(Map.of("GRAMME_KEY", key.toString(), "GRAMME_CA", certificates + "/ca.crt"));
+            ProcessBuilder gevent = python("", "tests/programs/preloaded.py");
+            gevent.environment().putAll(python.environment());
+            workspace.run(gevent);
             try (DjangoSite site = new DjangoSite(
                     python.directory(client.resolve("tests/programs").toFile()))) {
                 site.logIn();
@@ -96,6 +108,12 @@ class PythonClientIT {
                 assertThat(site.get("/visit").statusCode()).isEqualTo(401);
             }
         }
+    }
+
+    private static DynamicContainer networkCases(String flavour) throws Exception {
+        NetworkCases.Language language = NetworkCases.program(() -> python("", "tests/programs/network.py", flavour));
+        return DynamicContainer.dynamicContainer(
+                flavour, NetworkCases.run(language, Files.createTempDirectory(directory, flavour)));
     }
 
     private static Path install(String... source) throws Exception {

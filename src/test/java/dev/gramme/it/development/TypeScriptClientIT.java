@@ -88,7 +88,7 @@ class TypeScriptClientIT {
 
     @Test
     void three_languages_read_each_others_values_and_share_locks_and_limits() throws Exception {
-        Python.require("httpx");
+        Python.require();
         try (Gramme gramme = Gramme.connect(cluster.urls())) {
             SharedCases cases = new SharedCases(gramme);
             cases.writeInJava();
