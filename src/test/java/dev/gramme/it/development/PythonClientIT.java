@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DynamicContainer;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
@@ -59,8 +59,13 @@ class PythonClientIT {
     }
 
     @TestFactory
-    List<DynamicContainer> both_clients_survive_the_faults_of_a_network() throws Exception {
-        return List.of(networkCases("blocking"), networkCases("asyncio"));
+    List<DynamicTest> the_blocking_client_survives_network_faults() throws Exception {
+        return networkCases("blocking");
+    }
+
+    @TestFactory
+    List<DynamicTest> the_asyncio_client_survives_network_faults() throws Exception {
+        return networkCases("asyncio");
     }
 
     @Test
@@ -110,10 +115,9 @@ class PythonClientIT {
         }
     }
 
-    private static DynamicContainer networkCases(String flavour) throws Exception {
+    private static List<DynamicTest> networkCases(String flavour) throws Exception {
         NetworkCases.Language language = NetworkCases.program(() -> python("", "tests/programs/network.py", flavour));
-        return DynamicContainer.dynamicContainer(
-                flavour, NetworkCases.run(language, Files.createTempDirectory(directory, flavour)));
+        return NetworkCases.run(language, Files.createTempDirectory(directory, flavour));
     }
 
     private static Path install(String... source) throws Exception {

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gramme.tls.CertificateAuthority;
+import dev.gramme.tls.ClientTls;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.PemKeyCertOptions;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,6 +74,20 @@ public final class NetworkCases {
                 .setCertValue(Buffer.buffer(issued.certificate()))
                 .setKeyValue(Buffer.buffer(issued.key()));
         tls.init(keys.getKeyManagerFactory(null).getKeyManagers(), null, null);
+        warmUp();
+    }
+
+    /** On a busy machine, a JVM's first handshakes take seconds, which must not count against a client's timeout. */
+    private void warmUp() throws IOException {
+        try (FaultyProxy proxy = new FaultyProxy(FIRST, 0, tls)) {
+            for (int i = 0; i < 3; i++) {
+                SSLContext client = ClientTls.context(directory.resolve("own.crt"), null);
+                try (Socket socket = client.getSocketFactory().createSocket(FIRST, proxy.port())) {
+                    socket.getOutputStream().write("GET /v1/kv/a/b HTTP/1.1\r\n\r\n".getBytes(UTF_8));
+                    assertThat(socket.getInputStream().read()).isPositive();
+                }
+            }
+        }
     }
 
     /** Starts all cases, and returns a test for the result of each. The directory is for certificates. */
