@@ -1730,6 +1730,7 @@ components:
               atLeast: *ordered
               contains: {description: "The field is an array that contains this element."}
               lacks: {description: "The field is not an array that contains this element."}
+              asTimes: {type: array, items: {type: string}, description: "The names of the tests whose operand is a time with an offset (RFC 3339). They compare instants if the field is a time too."}
         set: {type: object, additionalProperties: true, description: "The new values of fields."}
         remove: {type: array, items: {type: string}, description: "The fields to remove."}
         increment: {type: object, additionalProperties: {type: number}, description: "What to add to numbers. It can be negative, or a fraction."}

@@ -53,6 +53,16 @@ public final class Change {
         return !conditions.isEmpty();
     }
 
+    /** Whether a condition compares instants, which older versions can't. */
+    public boolean comparesTimes() {
+        return hasConditions() && conditions.stream().anyMatch(FieldCondition::asTime);
+    }
+
+    /** Like {@link #comparesTimes()}, without decoding the change. */
+    public static boolean comparesTimes(Action.Patch patch) {
+        return ChangeCodec.comparesTimes(patch.change());
+    }
+
     List<Operation> operations() {
         return operations;
     }

@@ -12,6 +12,9 @@ import java.util.List;
  * Encodes a {@link Change}, a client's update of a JSON document, for its way to the node that applies it. The bytes
  * are the number of operations, each operation with its kind and path first, and then the conditions. Appends come
  * before all other operations, so that {@link #appends} need not decode the rest.
+ *
+ * <p>A change that compares times begins with an extra zero, and each of its conditions ends with a flag. The only
+ * other change that begins with a zero is a renewal, which has no further bytes.
  */
 final class ChangeCodec {
     private static final int WRITE = 0;
@@ -29,6 +32,10 @@ final class ChangeCodec {
 
     static Bytes encode(Change change) {
         ByteWriter out = new ByteWriter(64);
+        boolean comparesTimes = change.comparesTimes();
+        if (comparesTimes) {
+            out.u8(0);
+        }
         out.count(change.operations().size());
         for (Operation operation : change.operations()) {
             switch (operation) {
@@ -48,11 +55,17 @@ final class ChangeCodec {
             }
         }
         // The conditions fill the rest.
-        change.conditions()
-                .forEach(condition -> out.text(condition.path())
-                        .count(condition.test().ordinal())
-                        .text(condition.operand()));
+        for (FieldCondition condition : change.conditions()) {
+            out.text(condition.path()).count(condition.test().ordinal()).text(condition.operand());
+            if (comparesTimes) {
+                out.flag(condition.asTime());
+            }
+        }
         return out.toBytes();
+    }
+
+    static boolean comparesTimes(Bytes change) {
+        return change.size() > 1 && change.array()[0] == 0;
     }
 
     /** Whether the change appends to a list, which older versions can't do. The bytes need not be a valid change. */
@@ -68,12 +81,19 @@ final class ChangeCodec {
 
     static Change decode(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
+        boolean comparesTimes = comparesTimes(bytes);
+        if (comparesTimes) {
+            in.u8("mark of times");
+        }
         List<Operation> operations = in.list("operations", 2, () -> readOperation(in));
         List<FieldCondition> conditions = new ArrayList<>();
         while (in.remaining() > 0) {
             FieldCondition.Test[] tests = FieldCondition.Test.values();
-            conditions.add(
-                    new FieldCondition(in.text("path"), tests[in.count("test", tests.length - 1)], in.text("JSON")));
+            conditions.add(new FieldCondition(
+                    in.text("path"),
+                    tests[in.count("test", tests.length - 1)],
+                    in.text("JSON"),
+                    comparesTimes && in.flag("as time")));
         }
         return new Change(operations, conditions);
     }

@@ -225,6 +225,9 @@ public final class Formats {
     /** No new message: such members obey a bucket's strict quorum, which older versions store but ignore. */
     public static final int STRICT_BUCKETS = 18;
 
+    /** Conditions that compare instants. */
+    public static final int TIME_CONDITIONS = 18;
+
     /** No new message: such members mark a partition as lost if they gain it after all its owners were removed. */
     public static final int INHERITED_LOSSES = 18;
 

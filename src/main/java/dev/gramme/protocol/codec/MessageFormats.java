@@ -218,6 +218,7 @@ final class MessageFormats {
                 || put.action().expiresMillis() != 0;
         int ofAction = switch (put.action()) {
             case Action.Put value -> when(value.content().isOfDocument(), Formats.DOCUMENTS);
+            case Action.Patch patch when Change.comparesTimes(patch) -> Formats.TIME_CONDITIONS;
             case Action.Patch patch -> Change.appends(patch) ? Formats.LISTS : Formats.DOCUMENTS;
             case Action.ItemChange item -> Formats.ITEM_CHANGES;
 

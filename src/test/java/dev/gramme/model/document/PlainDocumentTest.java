@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -88,6 +89,37 @@ class PlainDocumentTest {
 
         assertThatThrownBy(() -> changed("{\"seats\":[{\"tags\":[]}]}", change))
                 .hasMessageContaining("is not a position");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "2027-03-01T13:30+01:00"                 | notEquals lessThan atMost lacks
+            "2027-03-01T10:00:00-05:00"              | notEquals greaterThan atLeast lacks
+            "2027-03-01T13:00:00.0000000001Z"        | notEquals greaterThan atLeast lacks
+            "+1000000000-12-31T23:59:59.999999999Z"  | notEquals greaterThan atLeast lacks
+            "2027-03-01T14:00:00+01:00[Europe/Rome]" | equals atMost atLeast lacks
+            "2027-03-01 18:30:00.000+0530"           | equals atMost atLeast lacks
+            1803906000.000000000                     | equals atMost atLeast lacks
+            1803905999999                            | notEquals lessThan atMost lacks
+            1803906000000000                         | notEquals lacks
+            1e999999999                              | notEquals lacks
+            [null,"2027-03-01t13:00z"]               | notEquals contains
+            "2027-03-02"                             | notEquals greaterThan atLeast lacks
+            "2027-02-30T13:00:00Z"                   | notEquals lessThan atMost lacks
+            """)
+    void a_time_is_compared_with_other_times_by_its_instant(String field, String passing) {
+        String condition = "\"/t\":{\"asTimes\":[\"TEST\"],\"TEST\":\"2027-03-01T13:00:00Z\"}";
+
+        assertThat("equals notEquals lessThan atMost greaterThan atLeast contains lacks".split(" "))
+                .filteredOn(test -> holds("{\"t\":" + field + "}", condition.replace("TEST", test)))
+                .containsExactly(passing.split(" "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\"atMost\":\"2027-03-01T13:00Z\"", "\"equals\":\"2027-03-01T13:00\"", "\"equals\":5"})
+    void only_a_test_with_a_time_and_an_offset_can_compare_instants(String test) {
+        assertThatThrownBy(() -> changed("{}", "{\"if\":{\"/t\":{" + test + ",\"asTimes\":[\"equals\"]}}}"))
+                .hasMessageContaining("/t needs that test with a time and its offset");
     }
 
     @Test

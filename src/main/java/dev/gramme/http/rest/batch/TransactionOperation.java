@@ -159,6 +159,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
             Change change = DocumentWrites.parse(reading, asked.value(), DocumentWrites.HOW_TO_PATCH);
             if (change.hasConditions()) {
                 Client.check(http, key.bucket(), key.name(), Permission.READ);
+                DocumentWrites.checkMembersSupport(change, buckets);
             }
             return change;
         }

@@ -1,6 +1,7 @@
 package dev.gramme.http.rest.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -134,6 +135,22 @@ class DocumentWritesTest {
         }
         patch(outsider, "{\"append\":{\"/log\":\"b\"}}");
         assertEquals("{\"log\":[\"b\",\"a\",\"a\",\"b\"]}", document(first));
+    }
+
+    @Test
+    void instants_are_not_compared_while_a_member_runs_a_released_version() {
+        ClusterView now = five.view();
+        TreeMap<NodeId, Integer> formats = new TreeMap<>(Map.of(last, Formats.TIME_CONDITIONS - 1));
+        properties.setView(Views.of(now.topology(), now.liveness(), new TreeSet<>(), formats, new TreeMap<>()));
+        properties.set(BucketProperties.builder("carts")
+                .policy(ConflictPolicy.STRONG)
+                .quorums(2, 2)
+                .time(2)
+                .build());
+        String change =
+                "{\"if\":{\"/t\":{\"equals\":\"2027-03-01T13:00Z\",\"asTimes\":[\"equals\"]}},\"set\":{\"/a\":1}}";
+
+        assertThatThrownBy(() -> patch(first, change)).hasMessageContaining("asTimes needs the new version");
     }
 
     @Test

@@ -21,12 +21,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** The bucket properties and context tokens for the classes of the REST API, where no control plane runs. */
 public final class MiniClusterBuckets implements Buckets, VectorClocks {
     private final SortedMap<String, BucketProperties> buckets = new TreeMap<>();
     private final ContextToken tokens = new ContextToken(Bytes.utf8("a key of 32 bytes for the tests!"));
     private final RingAdmin ring = new ScriptedNode();
+
+    private @Nullable ClusterView view;
+
+    void setView(ClusterView view) {
+        this.view = view;
+    }
 
     void set(BucketProperties properties) {
         buckets.put(properties.bucket(), properties);
@@ -53,7 +60,7 @@ public final class MiniClusterBuckets implements Buckets, VectorClocks {
 
     @Override
     public ClusterView view() {
-        return ring.view();
+        return view == null ? ring.view() : view;
     }
 
     @Override
