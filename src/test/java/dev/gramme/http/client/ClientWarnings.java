@@ -3,6 +3,7 @@ package dev.gramme.http.client;
 import dev.gramme.client.Gramme;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
@@ -12,6 +13,10 @@ final class ClientWarnings {
     private ClientWarnings() {}
 
     static List<String> during(Runnable work) {
+        return watching(soFar -> work.run());
+    }
+
+    static List<String> watching(Consumer<List<String>> work) {
         List<String> warnings = new CopyOnWriteArrayList<>();
         Handler collector = new Handler() {
             @Override
@@ -28,7 +33,7 @@ final class ClientWarnings {
         Logger log = Logger.getLogger(Gramme.class.getName());
         log.addHandler(collector);
         try {
-            work.run();
+            work.accept(warnings);
         } finally {
             log.removeHandler(collector);
         }

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.gramme.client.Gramme;
 import dev.gramme.http.RestServer;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.context.Context;
 import jakarta.enterprise.context.Dependent;
 import jakarta.inject.Inject;
 import java.io.ByteArrayOutputStream;
@@ -138,6 +140,8 @@ class DocumentedJavaTest {
                         Nullable.class,
                         Dependent.class,
                         Inject.class,
+                        Span.class,
+                        Context.class,
                         Config.class)
                 .map(type ->
                         type.getProtectionDomain().getCodeSource().getLocation().getPath())

@@ -293,4 +293,16 @@ class LocksTest {
         assertThat(waiters.stream().skip(1).map(waiter -> waiter.join().token()).toList())
                 .isSorted();
     }
+
+    @Test
+    void a_lock_that_nobody_can_close_any_more_is_reported() {
+        try (Gramme own = Gramme.connect(server.url())) {
+            assertThat(ClientWarnings.watching(soFar -> {
+                        own.locks("locks").withLease(Duration.ofSeconds(6)).acquire("forgotten", SOON);
+                        System.gc();
+                        Awaitility.await().atMost(SOON).until(() -> !soFar.isEmpty());
+                    }))
+                    .anyMatch(warning -> warning.contains("forgotten was never closed"));
+        }
+    }
 }

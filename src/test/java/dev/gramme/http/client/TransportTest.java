@@ -262,16 +262,13 @@ class TransportTest {
     @Test
     void a_certificate_for_another_host_gets_no_request() throws IOException {
         SSLContext tls = tlsFor("other.example");
-        CompletableFuture<Void> ended = new CompletableFuture<>();
-        serve(socket -> answer(secured(socket, tls, "TLSv1.3"), ok("v")), retry -> ended.complete(null));
+        serve(socket -> answer(secured(socket, tls, "TLSv1.3"), ok("v")));
+        Bucket<String> bucket = bucket(Gramme.builder("https://" + address).sslContext(tls));
 
-        var get = bucket(Gramme.builder("https://" + address).sslContext(tls))
-                .async()
-                .get("k")
-                .toCompletableFuture();
-        CompletableFuture.anyOf(ended, get).join();
-        get.cancel(true);
-
+        assertThatThrownBy(() -> bucket.get("k"))
+                .isInstanceOfSatisfying(
+                        RequestFailedException.class,
+                        e -> assertThat(e.isTransient()).isFalse());
         assertThat(heads).isEmpty();
     }
 

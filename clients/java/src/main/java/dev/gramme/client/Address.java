@@ -18,7 +18,7 @@ final class Address {
     private static final long MAX_PAUSE_NANOS = 30 * SECOND;
 
     final String url;
-    /** Identifies the member's process; empty if any node will do. */
+    /** Identifies the member's process. */
     final String run;
 
     private long trustedUntilNanos = System.nanoTime();
@@ -46,7 +46,7 @@ final class Address {
     /** Starts a check if one is due, and returns the latest. */
     synchronized CompletableFuture<Boolean> check(NodeRequests anonymous) {
         if (check.isDone() && needsCheck(System.nanoTime())) {
-            check = anonymous.send(url, Request.get("/v1/ring/node"), Map.of(), 3 * SECOND, this::checked);
+            check = anonymous.send(url, Request.get("/v1/ring/node"), Map.of(), Patience.of(3 * SECOND), this::checked);
         }
         return check;
     }
@@ -54,7 +54,7 @@ final class Address {
     private synchronized boolean checked(Answer answer) {
         JsonNode node = answer.status() == 200 ? answer.json() : Answer.JSON.missingNode();
         String found = node.path("run").asText();
-        boolean isExpected = run.isEmpty() ? !found.isEmpty() : run.equals(found);
+        boolean isExpected = !found.isEmpty() && run.equals(found);
         if (isExpected) {
             cluster = node.path("cluster").asText();
         }

@@ -5,11 +5,13 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,9 +20,14 @@ import org.jspecify.annotations.Nullable;
  * so callers need not know how their operation was sent.
  *
  * @param cause the exception that came instead of a response
+ * @param pending the response that may still come
  */
 record Answer(
-        String node, int status, JsonNode fields, @Nullable Throwable cause) {
+        String node,
+        int status,
+        JsonNode fields,
+        @Nullable Throwable cause,
+        @Nullable LateAnswer pending) {
     static final ObjectMapper JSON = new ObjectMapper();
     static final String METADATA = "gramme-meta-";
 
@@ -45,6 +52,14 @@ record Answer(
             "shards",
             "gramme-unconfirmed",
             "unconfirmed");
+
+    Answer(String node, int status, JsonNode fields, @Nullable Throwable cause) {
+        this(node, status, fields, cause, null);
+    }
+
+    Answer followedBy(LateAnswer late) {
+        return new Answer(node, status, fields, cause, late);
+    }
 
     /** Adds the field for a response header, whose name is in lower case. The first of repeated headers counts. */
     static void addHeader(ObjectNode fields, String name, String value) {
@@ -140,6 +155,13 @@ record Answer(
     /** Whether a node has refused this copy of a write because of its {@link WriteDates}. */
     boolean isLate() {
         return problem("type").equals("urn:gramme:problem:late-attempt");
+    }
+
+    /** Whether either side has refused the other's certificate. Only the message names the peer's alert. */
+    boolean isCertificateRefused() {
+        return cause instanceof SSLHandshakeException
+                && (cause.getCause() instanceof CertificateException
+                        || String.valueOf(cause.getMessage()).matches(".*fatal alert: .*(certificate|unknown_ca).*"));
     }
 
     String problem(String member) {

@@ -94,6 +94,11 @@ public class AsyncBucket<T> {
         return Leases.start(calls, tasks.lease(key, holder, duration), lease -> lease.ifPresent(Lease::abandon));
     }
 
+    /** See {@link Bucket#withSortableTimes}. */
+    public AsyncBucket<T> withSortableTimes() {
+        return new AsyncBucket<>(calls, tasks.through(tasks.view().withSortableTimes()));
+    }
+
     /** See {@link Bucket#unchecked}. */
     public AsyncBucket<T> unchecked() {
         return new AsyncBucket<>(calls, tasks.through(tasks.view().unchecked()));

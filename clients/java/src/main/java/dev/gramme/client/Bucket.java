@@ -56,6 +56,14 @@ public class Bucket<T> {
         return new Bucket<>(calls, tasks.through(view().unchecked()));
     }
 
+    /**
+     * Returns a view that writes times in UTC with nine decimals, so that an index sorts them. They lose their offset
+     * and zone. A field with a pattern or a numeric shape in its {@code @JsonFormat} keeps that format.
+     */
+    public Bucket<T> withSortableTimes() {
+        return new Bucket<>(calls, tasks.through(view().withSortableTimes()));
+    }
+
     /** Returns a view of the records of a key. Its methods take sort keys. */
     public Bucket<T> records(String key) {
         return new Bucket<>(calls, tasks.through(view().records(key)));

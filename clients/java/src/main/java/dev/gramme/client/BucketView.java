@@ -25,6 +25,10 @@ record BucketView<T>(
         return new BucketView<>(codec.mergingWith(function), ttlSeconds, metadata, parent);
     }
 
+    BucketView<T> withSortableTimes() {
+        return new BucketView<>(codec.withSortableTimes(), ttlSeconds, metadata, parent);
+    }
+
     BucketView<T> unchecked() {
         return new BucketView<>(codec.unchecked(), ttlSeconds, metadata, parent);
     }

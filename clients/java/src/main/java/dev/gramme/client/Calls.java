@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the {@link Task}s of a client. A blocking caller runs the steps of its task on its own thread, so the
@@ -36,6 +37,7 @@ final class Calls {
     private final Supplier<String> authorization;
     private final Supplier<Map<String, String>> headers;
     private final CallListener listener;
+    private final CallListener tracing;
     private final Map<Call, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
     private final Set<Runnable> followers = ConcurrentHashMap.newKeySet();
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
@@ -47,12 +49,14 @@ final class Calls {
             Steps steps,
             Supplier<String> authorization,
             Supplier<Map<String, String>> headers,
-            CallListener listener) {
+            CallListener listener,
+            CallListener tracing) {
         this.loop = loop;
         this.steps = steps;
         this.authorization = authorization;
         this.headers = headers;
         this.listener = listener;
+        this.tracing = tracing;
     }
 
     /** Runs a step that belongs to no call. */
@@ -63,7 +67,7 @@ final class Calls {
     /** Starts a task. Cancelling the result aborts it. */
     <R> CompletableFuture<R> start(Task<R> task) {
         CallListener.Observation observation = observe(task);
-        Call call = new Call(loop, steps.ofNewCall(), false, authorization, headersOf(observation), observation);
+        Call call = new Call(loop, steps.ofNewCall(), false, authorization, observation.headers(), observation);
         CompletableFuture<R> result = run(task, call, observation);
         result.whenComplete((value, failure) -> call.abort("cancelled"));
         return result;
@@ -99,7 +103,7 @@ final class Calls {
         warnOnEventLoop(task);
         BlockingQueue<Runnable> own = new LinkedBlockingQueue<>();
         CallListener.Observation observation = observe(task);
-        Call call = new Call(loop, own::add, true, authorization, headersOf(observation), observation);
+        Call call = new Call(loop, own::add, true, authorization, observation.headers(), observation);
         if (Thread.currentThread().isInterrupted()) {
             ifInterrupted.accept(call);
         }
@@ -130,13 +134,31 @@ final class Calls {
     }
 
     private CallListener.Observation observe(Task<?> task) {
-        return task.name().isEmpty() ? failure -> {} : listener.started(task.name(), task.bucket());
+        boolean isCall = !task.name().isEmpty();
+        CallListener.Observation own = (isCall ? listener : Tracing.NONE).started(task.name(), task.bucket());
+        Map<String, String> all = new HashMap<>(headers.get());
+        all.putAll(own.headers());
+        // An application that sends this header traces its calls itself.
+        boolean needsSpan =
+                isCall && (all.isEmpty() || all.keySet().stream().noneMatch("traceparent"::equalsIgnoreCase));
+        CallListener.Observation span = (needsSpan ? tracing : Tracing.NONE).started(task.name(), task.bucket());
+        all.putAll(span.headers());
+        return new Observed(span, own, all);
     }
 
-    private Map<String, String> headersOf(CallListener.Observation observation) {
-        Map<String, String> all = new HashMap<>(headers.get());
-        all.putAll(observation.headers());
-        return all;
+    private record Observed(CallListener.Observation span, CallListener.Observation own, Map<String, String> headers)
+            implements CallListener.Observation {
+        @Override
+        public void hedged() {
+            span.hedged();
+            own.hedged();
+        }
+
+        @Override
+        public void ended(@Nullable Throwable failure) {
+            span.ended(failure);
+            own.ended(failure);
+        }
     }
 
     private <R> CompletableFuture<R> run(Task<R> task, Call call, CallListener.Observation observation) {

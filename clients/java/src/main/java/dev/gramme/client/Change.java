@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.gramme.client.values.Times;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,11 +16,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An atomic change of a JSON document, for {@link Bucket#patch}. Fields are named by JSON Pointers, such as
- * {@code /address/city}. The conditions need a strong bucket. Immutable.
+ * {@code /address/city}. The conditions need a strong bucket, and compare times by their instants. Immutable.
  */
 public final class Change {
     /** Puts {@code value} at {@code path} in the body of the request. */
     private record Step(List<String> path, @Nullable Object value) {
+        boolean testsTime() {
+            return path.get(0).equals("if") && Times.isTime(value);
+        }
+
         JsonNode json(Operands operands) {
             String field = path.get(1);
             String element = field + "/~*";
@@ -126,9 +131,14 @@ public final class Change {
         return onlyIf(field, "exists", true);
     }
 
-    /** Whether a node compares an operand that may contain a time with a zone or an offset. */
-    boolean comparesObjects() {
+    boolean testsTimes() {
+        return steps.stream().anyMatch(Step::testsTime);
+    }
+
+    /** Whether a node compares the text of an operand that may contain a time with a zone or an offset. */
+    boolean comparesObjects(boolean asTimes) {
         return steps.stream()
+                .filter(step -> !(asTimes && step.testsTime()))
                 .filter(step -> List.of("if", "add", "discard").contains(step.path.get(0)))
                 .flatMap(step -> step.value instanceof List<?> all ? all.stream() : Stream.ofNullable(step.value))
                 .anyMatch(value -> !(value instanceof String
@@ -143,7 +153,7 @@ public final class Change {
     }
 
     /** Returns the body of the request. */
-    ObjectNode json(Operands operands) {
+    ObjectNode json(Operands operands, boolean asTimes) {
         ObjectNode json = Answer.JSON.createObjectNode();
         for (Step step : steps) {
             String name = step.path.get(step.path.size() - 1);
@@ -159,6 +169,9 @@ public final class Change {
                 throw new IllegalArgumentException("the change has " + String.join(" ", step.path) + " twice");
             }
             parent.set(name, step.json(operands));
+            if (asTimes && step.testsTime() && Times.hasOffset(parent.path(name).toString())) {
+                parent.withArrayProperty(Patch.AS_TIMES).add(name);
+            }
         }
         return json;
     }

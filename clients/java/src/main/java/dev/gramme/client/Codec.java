@@ -3,7 +3,6 @@ package dev.gramme.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.RawValue;
-import dev.gramme.client.values.ReadBack;
 import dev.gramme.client.values.ValueMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,31 +23,30 @@ import org.jspecify.annotations.Nullable;
 final class Codec<T> {
     private final String bucket;
     private final ValueMapper mapper;
-    /** Null if values are not checked. */
-    private final @Nullable ReadBack readBack;
-
+    private final Serialization serialization;
+    private final boolean isChecked;
     private final Type type;
     private final @Nullable BinaryOperator<T> merge;
 
-    Codec(
-            String bucket,
-            ValueMapper mapper,
-            @Nullable ReadBack readBack,
-            Type type,
-            @Nullable BinaryOperator<T> merge) {
+    Codec(String bucket, Serialization serialization, boolean isChecked, Type type, @Nullable BinaryOperator<T> merge) {
         this.bucket = bucket;
-        this.mapper = mapper;
-        this.readBack = readBack;
+        this.mapper = serialization.mapper;
+        this.serialization = serialization;
+        this.isChecked = isChecked;
         this.type = type;
         this.merge = merge;
     }
 
     Codec<T> mergingWith(BinaryOperator<T> function) {
-        return new Codec<>(bucket, mapper, readBack, type, function);
+        return new Codec<>(bucket, serialization, isChecked, type, function);
     }
 
     Codec<T> unchecked() {
-        return new Codec<>(bucket, mapper, null, type, merge);
+        return new Codec<>(bucket, serialization, false, type, merge);
+    }
+
+    Codec<T> withSortableTimes() {
+        return new Codec<>(bucket, serialization.withSortableTimes(), isChecked, type, merge);
     }
 
     String bucket() {
@@ -130,12 +128,12 @@ final class Codec<T> {
 
     /** Returns the JSON of a value, and throws if a get could not return it as its class. */
     String checked(T value, String json) {
-        if (readBack == null) {
+        if (!isChecked) {
             return json;
         }
         Optional<String> difference;
         try {
-            difference = readBack.lostClass(
+            difference = serialization.readBack.lostClass(
                     value, type, JsonText.escapeLoneSurrogates(json).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw refusal("it can't be read back as " + typeName() + " (" + e.getMessage() + ")", e);
@@ -158,11 +156,12 @@ final class Codec<T> {
         return TypeFactory.defaultInstance().constructType(type).toCanonical();
     }
 
-    Patch patch(Change change) {
+    /** @param asTimes whether the node is asked to compare times by their instants */
+    Patch patch(Change change, boolean asTimes) {
         return new Patch(
-                change.json((pointer, value) -> new RawValue(field(pointer, value))),
+                change.json((pointer, value) -> new RawValue(field(pointer, value)), asTimes),
                 mapper.convertsTimes(),
-                change.comparesObjects());
+                change.comparesObjects(asTimes));
     }
 
     private String field(String pointer, @Nullable Object value) {

@@ -2,10 +2,12 @@ package dev.gramme.client;
 
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.security.NoSuchAlgorithmException;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Connection {
     /** Nodes close an idle connection after 75 seconds, and many load balancers after 60. */
     private static final long MAX_IDLE_NANOS = 30_000_000_000L;
+    /** Spreads a busy client over the new nodes behind a load balancer. */
+    private static final long MAX_AGE_NANOS = 60_000_000_000L;
     /** Java copies all that it is asked to write into a native buffer, which the thread then keeps. */
     private static final int MAX_WRITE_BYTES = 128 << 10;
 
@@ -33,7 +37,10 @@ final class Connection {
 
     private boolean isUsable = true;
     private boolean hasServed;
-    private long idleSinceNanos;
+    private volatile long idleSinceNanos;
+    private volatile long retireNanos;
+    /** Null before the lookup, and with a proxy. */
+    private volatile @Nullable InetAddress address;
 
     Connection(ConnectionPool pool, EventLoop loop) throws IOException {
         this.pool = pool;
@@ -41,25 +48,54 @@ final class Connection {
         this.socket = SocketChannel.open();
     }
 
-    /** Blocks until the connection is established, and sends the first request. */
-    void open(Dialer dialer, Exchange first) throws IOException, NoSuchAlgorithmException {
-        Dialer.Route dialled = dialer.dial(socket, pool.origin, first.head);
+    /** Blocks until the connection is established. A proxy gets its credentials from {@code head}. */
+    void open(Dialer dialer, RequestHead head) throws IOException, NoSuchAlgorithmException {
+        Dialer.Route dialled = dialer.dial(socket, pool.origin, this::chooseAddress, head);
         synchronized (this) {
             route = dialled;
             socket.configureBlocking(false);
             idleCheck = loop.schedule(MAX_IDLE_NANOS, this::closeIfIdle);
-            key = loop.register(socket, this);
-            if (!send(first)) {
-                throw new IOException("the connection was closed before the request");
-            }
+            idleSinceNanos = System.nanoTime();
+            // Connections that were opened together should not all end together.
+            retireNanos = idleSinceNanos + ThreadLocalRandom.current().nextLong(MAX_AGE_NANOS * 3 / 4, MAX_AGE_NANOS);
         }
     }
 
-    /** Returns false if nothing was sent. The connection must then be closed. */
+    private InetAddress chooseAddress() throws IOException {
+        InetAddress chosen = pool.addresses.lookUp();
+        address = chosen;
+        return chosen;
+    }
+
+    /** Begins to read. A first request is sent before that, so that it learns why a peer hangs up at once. */
+    synchronized void listen() throws IOException {
+        key = loop.register(socket, this);
+        flush();
+    }
+
+    @Nullable
+    InetAddress address() {
+        return address;
+    }
+
+    long idleNanos() {
+        return System.nanoTime() - idleSinceNanos;
+    }
+
+    /** Whether it must take no further request. The idle check is late after the process was suspended. */
+    boolean isRetired() {
+        return idleNanos() > MAX_IDLE_NANOS || System.nanoTime() - retireNanos > 0 || pool.addresses.isGone(address);
+    }
+
+    /** This connection is silent or broken, so those that have been idle for this long probably are too. */
+    void suspect(long idleNanos) {
+        pool.addresses.failed(address);
+        pool.closeIdle(other -> other.idleNanos() >= idleNanos);
+    }
+
+    /** Returns false if nothing was sent, because the connection or the exchange has ended. */
     synchronized boolean send(Exchange next) {
-        // Timers are late after the process was suspended.
-        boolean isStale = hasServed && System.nanoTime() - idleSinceNanos > MAX_IDLE_NANOS;
-        if (!isUsable || isStale || !next.sendOn(this)) {
+        if (!isUsable || !next.sendOn(this)) {
             return false;
         }
         exchange = next;
@@ -130,7 +166,7 @@ final class Connection {
             } else {
                 close();
             }
-            answered.answer.complete(answer);
+            answered.complete(answer);
         }
     }
 
@@ -186,10 +222,14 @@ final class Connection {
         }
         loop.wake();
         pool.forget(this);
+        if (broken == null || broken.hasEnded()) {
+            return;
+        }
+        suspect(0);
         // The peer may have closed an idle connection just as the request left. Only Attempts may repeat a write.
-        if (broken != null && mayHaveBeenStale && broken.request.method().equals("GET")) {
-            pool.sendOnNewConnection(broken);
-        } else if (broken != null) {
+        if (mayHaveBeenStale && broken.request.method().equals("GET")) {
+            pool.send(broken);
+        } else {
             broken.fail(cause);
         }
     }

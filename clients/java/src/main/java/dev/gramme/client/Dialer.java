@@ -2,6 +2,7 @@ package dev.gramme.client;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
@@ -20,6 +21,19 @@ final class Dialer {
     /** @param proxied see {@link RequestHead#encode} */
     record Route(@Nullable TlsChannel tls, String proxied) {}
 
+    interface Resolver {
+        InetAddress lookUp() throws IOException;
+    }
+
+    static final class ProxyUnreachableException extends ConnectException {
+        private static final long serialVersionUID = 1L;
+
+        ProxyUnreachableException(InetSocketAddress proxy) {
+            super("can't connect to the proxy " + proxy.getHostString() + ':' + proxy.getPort()
+                    + ". Check the JVM's proxy settings, or add the node to http.nonProxyHosts");
+        }
+    }
+
     private final @Nullable SSLContext context;
     private final @Nullable ProxySelector proxies = ProxySelector.getDefault();
 
@@ -28,13 +42,17 @@ final class Dialer {
         this.context = context;
     }
 
-    Route dial(SocketChannel socket, Origin origin, RequestHead first) throws IOException, NoSuchAlgorithmException {
+    Route dial(SocketChannel socket, Origin origin, Resolver resolver, RequestHead first)
+            throws IOException, NoSuchAlgorithmException {
         InetSocketAddress proxy = proxyFor(origin);
         try {
             socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
-            socket.connect(proxy == null ? new InetSocketAddress(origin.host(), origin.port()) : proxy);
+            socket.connect(proxy == null ? new InetSocketAddress(resolver.lookUp(), origin.port()) : proxy);
         } catch (IOException | UnresolvedAddressException e) {
-            throw (ConnectException) new ConnectException(e.getMessage()).initCause(e);
+            ConnectException failure =
+                    proxy == null ? new ConnectException(e.getMessage()) : new ProxyUnreachableException(proxy);
+            failure.initCause(e);
+            throw failure;
         }
         if (!origin.usesTls()) {
             return new Route(null, proxy == null ? "" : "http://" + origin.authority());

@@ -2,17 +2,13 @@ package dev.gramme.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,10 +32,6 @@ final class Discovery {
     private final boolean usesAddresses;
     private final AtomicInteger turn =
             new AtomicInteger(ThreadLocalRandom.current().nextInt());
-    /** The IP addresses of given host names that have failed. They serve until members are known. */
-    private final Map<String, Address> resolved = new ConcurrentHashMap<>();
-
-    private final Map<String, Long> resolvedNanos = new HashMap<>();
     private volatile KnownRing ring = KnownRing.NONE;
     private volatile CompletableFuture<KnownRing> fetch = completedFuture(ring);
     private long nextFetchNanos = System.nanoTime();
@@ -62,8 +54,7 @@ final class Discovery {
 
     @Nullable
     Address find(String url) {
-        Address member = ring.members().get(url);
-        return member != null ? member : resolved.get(url);
+        return ring.members().get(url);
     }
 
     /** Returns the usable URLs: the owners of the key in {@code path}, and then the other members in turn. */
@@ -72,7 +63,7 @@ final class Discovery {
         List<Address> all = new ArrayList<>(known.ownersOf(path));
         int distance = turn.getAndIncrement();
         Collections.rotate(all, prefersFirstOwner ? 0 : distance);
-        Map<String, Address> members = known.members().isEmpty() ? resolved : known.members();
+        Map<String, Address> members = known.members();
         if (members.size() > all.size()) {
             List<Address> others = new ArrayList<>(members.values());
             others.removeAll(all);
@@ -113,7 +104,7 @@ final class Discovery {
             nextFetchNanos = System.nanoTime() + SECOND;
             Map<String, String> untraced = new HashMap<>(headers);
             untraced.remove("traceparent");
-            fetch = nodes.send(url, Request.get("/v1/ring"), untraced, 3 * SECOND, this::fetched);
+            fetch = nodes.send(url, Request.get("/v1/ring"), untraced, Patience.of(3 * SECOND), this::fetched);
         }
     }
 
@@ -131,30 +122,5 @@ final class Discovery {
             nextFetchNanos = nowNanos + 30 * SECOND;
         }
         return ring;
-    }
-
-    /** A given URL has failed. Java connects only to the first address of a host name, so this looks for others. */
-    synchronized void failed(String url) {
-        Long lastNanos = resolvedNanos.get(url);
-        boolean isDue = lastNanos == null || System.nanoTime() - lastNanos > 5 * SECOND;
-        if (isDue && usesAddresses && !needsTls && ring.size() == 0) {
-            resolvedNanos.put(url, System.nanoTime());
-            Thread lookup = new Thread(() -> resolve(URI.create(url)), "gramme-client-dns");
-            lookup.setDaemon(true);
-            lookup.start();
-        }
-    }
-
-    private void resolve(URI given) {
-        try {
-            InetAddress[] all = InetAddress.getAllByName(given.getHost());
-            for (int i = 1; i < all.length; i++) {
-                String url =
-                        new URI("http", null, all[i].getHostAddress(), given.getPort(), null, null, null).toString();
-                resolved.computeIfAbsent(url, first -> new Address(url, "")).check(anonymous);
-            }
-        } catch (UnknownHostException | URISyntaxException noOthers) {
-            // The call that has failed reports an unknown name.
-        }
     }
 }

@@ -2,6 +2,7 @@ package dev.gramme.client;
 
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpTimeoutException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -9,35 +10,33 @@ import org.jspecify.annotations.Nullable;
 /** One HTTP request on its way. It ends exactly once, and is never sent after that. Thread-safe. */
 final class Exchange {
     final Request request;
-    /** Never fails. */
+    /** Completes within the request's patience, and never fails. */
     final CompletableFuture<Answer> answer = new CompletableFuture<>();
 
     final RequestHead head;
+    final Patience patience;
 
     private final String url;
     private @Nullable Connection connection;
-    private boolean wasSent;
+    private @Nullable CompletableFuture<List<Answer>> late;
     private boolean hasEnded;
 
-    Exchange(String url, Request request, RequestHead head) {
+    Exchange(String url, Request request, RequestHead head, Patience patience) {
         this.url = url;
         this.request = request;
         this.head = head;
+        this.patience = patience;
     }
 
-    /** Names the connection to close if this exchange fails. Returns false if it has ended already. */
-    synchronized boolean waitFor(Connection opening) {
-        connection = opening;
+    /** Called just before the first byte is written. Returns false if the exchange has ended already. */
+    synchronized boolean sendOn(Connection open) {
+        if (!hasEnded) {
+            connection = open;
+        }
         return !hasEnded;
     }
 
-    /** Like {@link #waitFor}, just before the first byte is written. */
-    synchronized boolean sendOn(Connection open) {
-        wasSent |= !hasEnded;
-        return waitFor(open);
-    }
-
-    /** Returns whether the caller is the one to complete the {@link #answer}. */
+    /** Returns whether the caller is the one to {@link #complete} it. */
     synchronized boolean end() {
         boolean isFirst = !hasEnded;
         hasEnded = true;
@@ -48,15 +47,36 @@ final class Exchange {
         return hasEnded;
     }
 
-    private synchronized boolean wasSent() {
-        return wasSent;
+    void complete(Answer result) {
+        CompletableFuture<List<Answer>> awaited;
+        synchronized (this) {
+            awaited = late;
+        }
+        if (!answer.complete(result) && awaited != null) {
+            awaited.complete(List.of(result));
+        }
     }
 
-    void timeOut() {
-        fail(
-                wasSent()
-                        ? new HttpTimeoutException("request timed out")
-                        : new HttpConnectTimeoutException("HTTP connect timed out"));
+    /** Reports the request as lost. If it was sent, its connection stays open for a {@link LateAnswer}. */
+    void timeOut(EventLoop loop) {
+        CompletableFuture<List<Answer>> awaited = new CompletableFuture<>();
+        Connection silent;
+        synchronized (this) {
+            if (hasEnded) {
+                return;
+            }
+            silent = connection;
+            late = awaited;
+        }
+        if (silent == null) {
+            fail(new HttpConnectTimeoutException("HTTP connect timed out"));
+            return;
+        }
+        silent.suspect(patience.nanos() / 2);
+        HttpTimeoutException timeout = new HttpTimeoutException("request timed out");
+        Runnable abandon = () -> fail(timeout);
+        awaited.thenRun(loop.schedule(patience.limitNanos() - patience.nanos(), abandon)::cancel);
+        answer.complete(Answer.of(url, true, timeout).followedBy(new LateAnswer(awaited, 0, abandon)));
     }
 
     void fail(Throwable cause) {
@@ -71,6 +91,6 @@ final class Exchange {
             used.close(cause);
         }
         // With TLS 1.3, the client learns only after its request that the node has refused the handshake.
-        answer.complete(Answer.of(url, wasSent() && !(cause instanceof SSLHandshakeException), cause));
+        complete(Answer.of(url, used != null && !(cause instanceof SSLHandshakeException), cause));
     }
 }

@@ -3,7 +3,6 @@ package dev.gramme.client;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gramme.client.values.Jackson2Mapper;
-import dev.gramme.client.values.ReadBack;
 import dev.gramme.client.values.ValueMapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,8 +41,7 @@ public class Gramme implements AutoCloseable {
     private final Requests requests;
     private final BucketProperties buckets;
     private final Task<Boolean> readiness;
-    private final ValueMapper mapper;
-    private final ReadBack readBack;
+    private final Serialization serialization;
     private final Leases leases;
     private final SharedRounds<Long, RateLimiter.Decision> permits;
 
@@ -56,7 +54,8 @@ public class Gramme implements AutoCloseable {
                 new Steps(loop, builder.executor, builder.timeout),
                 builder.authorization,
                 builder.headers,
-                builder.listener);
+                builder.listener,
+                builder.traces ? Tracing.ifAvailable() : Tracing.NONE);
         Router router = new Router(nodes, transport, builder.discovers, builder.hedges);
         requests = new Requests(
                 loop,
@@ -66,8 +65,8 @@ public class Gramme implements AutoCloseable {
                 builder.isLocal ? "local" : builder.isStrict ? "strict" : "");
         buckets = new BucketProperties(requests, router);
         readiness = Readiness.probe(requests, router);
-        mapper = builder.mapper != null ? builder.mapper : Jackson2Mapper.withDefaults();
-        readBack = new ReadBack(mapper);
+        serialization =
+                new Serialization(builder.mapper != null ? builder.mapper : Jackson2Mapper.withDefaults(), false);
         permits = new SharedRounds<>(requests.timeoutNanos());
         leases = new Leases(calls, requests);
     }
@@ -106,7 +105,7 @@ public class Gramme implements AutoCloseable {
     }
 
     private <T> BucketTasks<T> tasks(String bucket, Type type) {
-        Codec<T> codec = new Codec<>(bucket, mapper, readBack, type, null);
+        Codec<T> codec = new Codec<>(bucket, serialization, true, type, null);
         return new BucketTasks<>(leases, requests, buckets, new BucketView<>(codec, 0, Map.of(), null));
     }
 
@@ -182,6 +181,7 @@ public class Gramme implements AutoCloseable {
         private boolean isLocal;
         private boolean discovers = true;
         private boolean hedges = true;
+        private boolean traces = true;
         private List<String> remoteUrls = List.of();
         private @Nullable ValueMapper mapper;
         private @Nullable Executor executor;
@@ -312,6 +312,12 @@ public class Gramme implements AutoCloseable {
          */
         public Builder headers(Supplier<Map<String, String>> ofCall) {
             headers = ofCall;
+            return this;
+        }
+
+        /** Whether calls get spans if OpenTelemetry's API is on the class path. On by default. */
+        public Builder tracing(boolean enabled) {
+            traces = enabled;
             return this;
         }
 

@@ -22,13 +22,14 @@ final class HttpTransport {
      * @throws RuntimeException only if nothing was sent
      */
     Exchange send(
-            String url, Request request, Map<String, String> ofClient, Map<String, String> ofCall, long patienceNanos) {
+            String url, Request request, Map<String, String> ofClient, Map<String, String> ofCall, Patience patience) {
         ConnectionPool pool = poolOf(url);
         if (isClosed) {
             throw new IllegalStateException(Calls.CLOSED);
         }
-        Exchange exchange = new Exchange(url, request, new RequestHead(pool.origin, request, ofClient, ofCall));
-        EventLoop.Timer deadline = loop.schedule(patienceNanos, exchange::timeOut);
+        Exchange exchange =
+                new Exchange(url, request, new RequestHead(pool.origin, request, ofClient, ofCall), patience);
+        EventLoop.Timer deadline = loop.schedule(patience.nanos(), () -> exchange.timeOut(loop));
         exchange.answer.thenRun(deadline::cancel);
         try {
             pool.send(exchange);

@@ -27,7 +27,7 @@ final class Leases {
     private final Calls calls;
     private final Requests requests;
     private final Set<CompletableFuture<?>> cleanups = ConcurrentHashMap.newKeySet();
-    private final Set<Lock> locks = ConcurrentHashMap.newKeySet();
+    private final Set<HeldLock> locks = ConcurrentHashMap.newKeySet();
     private final WaitingLines waiters = new WaitingLines();
     private volatile boolean isClosing;
 
@@ -104,14 +104,14 @@ final class Leases {
         return waiters;
     }
 
-    void add(Lock lock) {
+    void add(HeldLock lock) {
         locks.add(lock);
         if (isClosing) {
             lock.lose();
         }
     }
 
-    void remove(Lock lock) {
+    void remove(HeldLock lock) {
         locks.remove(lock);
     }
 
@@ -122,7 +122,7 @@ final class Leases {
     /** Takes all locks from their holders, and ends the waits for others. */
     void beginClosing() {
         isClosing = true;
-        locks.forEach(Lock::lose);
+        locks.forEach(HeldLock::lose);
     }
 
     /** Waits for the releases in flight. One cleanup may start another. */

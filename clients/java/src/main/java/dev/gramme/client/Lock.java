@@ -1,9 +1,6 @@
 package dev.gramme.client;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -13,19 +10,12 @@ import java.util.function.Supplier;
  * Transaction#holding}, and elsewhere with the {@link #token}.
  */
 public class Lock implements AutoCloseable {
-    private final Calls calls;
-    private final Leases leases;
-    private final Lease lease;
+    private final HeldLock held;
     private final long token;
     private final Supplier<Operation> check;
-    private final AtomicBoolean hasEnded = new AtomicBoolean();
-    private final CompletableFuture<Lock> loss = new CompletableFuture<>();
-    private volatile CompletableFuture<Boolean> timer = new CompletableFuture<>();
 
-    Lock(Calls calls, Leases leases, Lease lease, long token, Supplier<Operation> check) {
-        this.calls = calls;
-        this.leases = leases;
-        this.lease = lease;
+    Lock(HeldLock held, long token, Supplier<Operation> check) {
+        this.held = held;
         this.token = token;
         this.check = check;
     }
@@ -37,10 +27,7 @@ public class Lock implements AutoCloseable {
 
     /** Whether the lock is neither closed nor lost. This sends no request. */
     public boolean isHeld() {
-        if (trustedNanos() <= 0) {
-            lose();
-        }
-        return !hasEnded.get();
+        return held.isHeld();
     }
 
     /**
@@ -48,60 +35,25 @@ public class Lock implements AutoCloseable {
      * lease, or if the client is closed. It never completes after {@link #close}.
      */
     public CompletionStage<Lock> lost() {
-        return loss.copy();
+        return held.lost().thenApply(any -> this);
     }
 
     /** Releases the lock, unless it was lost. If that fails, it throws, and the client tries on in the background. */
     @Override
     public void close() {
-        if (end()) {
-            lease.close();
-        }
+        held.close();
     }
 
     /** The asynchronous form of {@link #close}. */
     public CompletionStage<Void> closeAsync() {
-        return end() ? lease.closeAsync() : CompletableFuture.allOf();
-    }
-
-    /** The last tenth of the lease is a margin for the nodes' clocks. */
-    private long trustedNanos() {
-        return lease.remaining().toNanos() - lease.terms().duration().toNanos() / 10;
-    }
-
-    /** A renewal that hangs delays neither the next one nor the news of the loss. */
-    void keepRenewing() {
-        long pauseNanos = Math.min(lease.terms().duration().toNanos() / 3, trustedNanos());
-        timer = new CompletableFuture<Boolean>().completeOnTimeout(true, pauseNanos, TimeUnit.NANOSECONDS);
-        timer.thenRunAsync(this::renew, calls::execute);
-    }
-
-    private void renew() {
-        if (isHeld()) {
-            keepRenewing();
-            lease.renewAsync().thenAccept(isRenewed -> {
-                if (!isRenewed) {
-                    lose();
-                }
-            });
-        }
-    }
-
-    void lose() {
-        if (end()) {
-            calls.execute(() -> loss.complete(this));
-            lease.abandon();
-        }
-    }
-
-    private boolean end() {
-        boolean isFirst = hasEnded.compareAndSet(false, true);
-        timer.cancel(false);
-        leases.remove(this);
-        return isFirst;
+        return held.closeAsync();
     }
 
     Operation check() {
         return check.get();
+    }
+
+    void lose() {
+        held.lose();
     }
 }

@@ -152,9 +152,7 @@ public class Locks {
                     .next(call, name)
                     .thenCompose(token -> lease.renewal().work().apply(call).thenApply(any -> token))
                     .thenApply(token -> {
-                        Lock lock = new Lock(calls, leases, lease, token, check);
-                        leases.add(lock);
-                        lock.keepRenewing();
+                        Lock lock = new HeldLock(calls, leases, lease).start(token, check);
                         return Optional.of(lock).filter(Lock::isHeld);
                     })
                     .whenComplete((lock, failure) -> {

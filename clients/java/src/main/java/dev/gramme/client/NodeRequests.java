@@ -26,11 +26,11 @@ final class NodeRequests {
 
     /** The result never fails, and cancelling it closes the connection. {@code reader} must not block. */
     <V> CompletableFuture<V> send(
-            String url, Request request, Map<String, String> headers, long patienceNanos, Function<Answer, V> reader) {
+            String url, Request request, Map<String, String> headers, Patience patience, Function<Answer, V> reader) {
         nodes.asking(url);
         Exchange exchange;
         try {
-            exchange = transport.send(url, request, ofClient, headers, patienceNanos);
+            exchange = transport.send(url, request, ofClient, headers, patience);
         } catch (RuntimeException notSent) {
             return completedFuture(reader.apply(Answer.of(url, false, notSent)));
         }

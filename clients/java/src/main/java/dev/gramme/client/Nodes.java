@@ -235,6 +235,9 @@ public final class Nodes {
         if (url.isEmpty()) {
             return failure.toString();
         }
+        if (failure instanceof Dialer.ProxyUnreachableException) {
+            return String.valueOf(failure.getMessage());
+        }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
                 return "the host name " + URI.create(url).getHost() + " is unknown";

@@ -22,11 +22,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The JSON of a {@link Change}. Nodes compare times as text, and released clients have spelled them differently: 0.5
- * without their zone, and 0.6 regardless of the mapper's time zone. So a change that compares such a time reads the
- * document first, and adopts the spelling that it finds there. Immutable.
+ * The JSON of a {@link Change}. Except in a test that is marked with {@link #AS_TIMES}, nodes compare times as text,
+ * and released clients have spelled them differently: 0.5 without their zone, and 0.6 regardless of the mapper's time
+ * zone. So a change that compares such a text reads the document first, and adopts its spelling. Immutable.
  */
 final class Patch {
+    static final String AS_TIMES = "asTimes";
+
     /** The tests that fail for an equal value, each with its negation. */
     private static final Map<String, String> NEGATIONS =
             Map.of("notEquals", "equals", "lacks", "contains", "lessThan", "atLeast", "greaterThan", "atMost");
@@ -48,6 +50,19 @@ final class Patch {
 
     String json() {
         return body.toString();
+    }
+
+    /** Continues with {@code asText} if a write has certainly failed because the cluster can't compare instants. */
+    static CompletableFuture<Answer> orAsText(
+            CompletableFuture<Answer> write, Requests requests, Supplier<CompletableFuture<Answer>> asText) {
+        return Call.recover(write, e -> {
+            if (!(e instanceof RequestFailedException failed && failed.refusesTimes())) {
+                return write;
+            }
+            requests.warnOnce("Conditions compare times as text, which is wrong if their offsets or fractions differ."
+                    + " Upgrade all nodes to Gramme 0.8 or later");
+            return asText.get();
+        });
     }
 
     /** Gives {@code write} the spellings of the document that {@code get} reads, if they can matter. */
@@ -92,6 +107,9 @@ final class Patch {
     private void respellTests(ObjectNode tests, Optional<JsonText> field) {
         for (Map.Entry<String, JsonNode> test : tests.deepCopy().properties()) {
             String name = test.getKey();
+            if (tests.path(AS_TIMES).toString().contains('"' + name + '"')) {
+                continue;
+            }
             List<JsonText> stored = name.equals("contains") || name.equals("lacks")
                     ? elements(field)
                     : field.stream().toList();

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +21,11 @@ final class Race {
     /** A request that has waited this long is hedged even if the other nodes seem slow too. */
     private static final long MAX_STALL_NANOS = 100_000_000;
 
+    interface Sender {
+        /** Sends a copy, and returns an answer for each of the request's parts. See {@link Patience}. */
+        CompletableFuture<List<Answer>> send(String node, long maxIdleNanos);
+    }
+
     private record Copy(String node, boolean isFirst, long sentNanos, CompletableFuture<List<Answer>> answers) {}
 
     private final Call call;
@@ -29,7 +33,8 @@ final class Race {
     private final Hedging hedging;
     private final Routing routing;
     private final int parts;
-    private final Function<String, CompletableFuture<List<Answer>>> sender;
+    private final Sender sender;
+    private final CompletableFuture<Boolean> overtaken;
     private final List<String> asked = new ArrayList<>();
     private final List<Copy> inFlight = new ArrayList<>();
     private final List<List<Answer>> ended = new ArrayList<>();
@@ -37,20 +42,22 @@ final class Race {
     private long stallEndNanos;
     private long lastHedgeNanos;
 
-    /** @param sender sends a copy to a node, and returns an answer for each of the request's parts */
+    /** @param overtaken ends the race when an earlier attempt has got its answer after all */
     Race(
             Call call,
             Router router,
             Hedging hedging,
             Routing routing,
             int parts,
-            Function<String, CompletableFuture<List<Answer>>> sender) {
+            Sender sender,
+            CompletableFuture<Boolean> overtaken) {
         this.call = call;
         this.router = router;
         this.hedging = hedging;
         this.routing = routing;
         this.parts = parts;
         this.sender = sender;
+        this.overtaken = overtaken;
     }
 
     /**
@@ -67,8 +74,11 @@ final class Race {
     }
 
     private void send(String node) {
+        // If a load balancer has forgotten the first copy's connection, it has forgotten the idle ones too.
+        long maxIdleNanos =
+                asked.contains(node) ? System.nanoTime() - inFlight.get(0).sentNanos : Patience.ANY_CONNECTION;
         asked.add(node);
-        Copy copy = new Copy(node, asked.size() == 1, System.nanoTime(), sender.apply(node));
+        Copy copy = new Copy(node, asked.size() == 1, System.nanoTime(), sender.send(node, maxIdleNanos));
         copy.answers.whenComplete(
                 (answers, cancelled) -> router.healthOf(node).ended(copy.sentNanos, System.nanoTime()));
         inFlight.add(copy);
@@ -76,8 +86,10 @@ final class Race {
 
     private CompletableFuture<List<List<Answer>>> await(long waitNanos) {
         CompletableFuture<Long> woken = new CompletableFuture<>();
+        Runnable wake = () -> woken.complete(System.nanoTime());
+        overtaken.thenRun(wake);
         for (Copy copy : inFlight) {
-            copy.answers.thenRun(() -> woken.complete(System.nanoTime()));
+            copy.answers.thenRun(wake);
         }
         if (waitNanos > 0 && asked.size() < MAX_COPIES) {
             call.loop().completeOnTimeout(woken, System.nanoTime() + waitNanos, waitNanos);
@@ -95,15 +107,15 @@ final class Race {
             }
             if (inFlight.isEmpty() && needsReminder(done)) {
                 // The caller does not wait for a reminder.
-                var unused = sender.apply(done.node);
+                var unused = sender.send(done.node, Patience.ANY_CONNECTION);
             }
             return inFlight.isEmpty()
                     ? completedFuture(ended)
                     : isDecisive(answers).thenCompose(wins -> wins ? wonBy(done) : await(waitNanos));
         }
-        if (call.isAborted()) {
+        if (call.isAborted() || overtaken.isDone()) {
             inFlight.forEach(copy -> copy.answers.cancel(true));
-            return end(call.abortReason());
+            return end(call.isAborted() ? call.abortReason() : "an earlier attempt has been answered");
         }
         inFlight.forEach(copy -> router.healthOf(copy.node).overdue(copy.sentNanos));
         if (System.nanoTime() - lastHedgeNanos > 0) {
@@ -179,7 +191,7 @@ final class Race {
                 .answers
                 .thenApply(answers -> answers.get(0).status() < 300)
                 .completeOnTimeout(false, delayNanos, TimeUnit.NANOSECONDS)
-                .thenCompose(isStored -> isStored ? winner.answers : sender.apply(winner.node));
+                .thenCompose(isStored -> isStored ? winner.answers : sender.send(winner.node, Patience.ANY_CONNECTION));
     }
 
     private boolean isFirstOfDatedWrite(Copy copy) {

@@ -6,18 +6,28 @@ public final class RequestFailedException extends GrammeException {
 
     private final boolean isEndOfStream;
     private final boolean isTransient;
+    private final boolean refusesTimes;
     private final boolean isTooLargeForProxy;
 
     RequestFailedException(String message, Answer last) {
+        this(message, last, Attempts.isWorthRetrying(last.status()));
+    }
+
+    RequestFailedException(String message, Answer last, boolean isTransient) {
         super(message, last.problem("type"), last.cause());
         this.isEndOfStream = last.fields().has("streamEnded");
+        this.refusesTimes = last.status() == 400 && last.problem("detail").contains(Patch.AS_TIMES);
         this.isTooLargeForProxy = last.isTooLargeForProxy();
-        this.isTransient = last.status() >= 500 || last.status() == 408 || last.status() == 429;
+        this.isTransient = isTransient;
     }
 
     @Override
     public boolean isTransient() {
         return isTransient;
+    }
+
+    boolean refusesTimes() {
+        return refusesTimes;
     }
 
     boolean isTooLargeForProxy() {

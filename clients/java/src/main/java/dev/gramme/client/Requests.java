@@ -9,10 +9,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -41,6 +43,7 @@ final class Requests {
     private final String quorum;
     private final Map<Lane, SharedBatches> lanes = new ConcurrentHashMap<>();
     private final Slots asyncSlots;
+    private final Set<String> warnings = ConcurrentHashMap.newKeySet();
 
     /**
      * Only calls of one lane share a batch. So a get never waits for an fsync, a local bucket never waits for a strong
@@ -68,6 +71,12 @@ final class Requests {
         return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
     }
 
+    void warnOnce(String message) {
+        if (warnings.add(message)) {
+            Calls.warn(message);
+        }
+    }
+
     long timeoutNanos() {
         return timeoutNanos;
     }
@@ -91,7 +100,7 @@ final class Requests {
         }
         try {
             CompletableFuture<Answer> sent =
-                    router.send(node, Request.get(path), call.headers(), patienceNanos, answer -> answer);
+                    router.send(node, Request.get(path), call.headers(), Patience.of(patienceNanos), answer -> answer);
             return call.await(sent, () -> {
                 sent.cancel(true);
                 return Answer.none(node, false, call.abortReason());
@@ -282,21 +291,14 @@ final class Requests {
     }
 
     private CompletableFuture<List<Answer>> ask(
-            String node, List<Operation> operations, Map<String, String> headers, long patienceNanos) {
-        String query = timeout(patienceNanos) + quorum;
+            String node, List<Operation> operations, Map<String, String> headers, Patience patience) {
+        String query = timeout(patience.nanos()) + quorum;
         Operation first = operations.get(0);
-        return operations.size() == 1 && first.prefersOwnRequest()
-                ? router.send(
-                        node,
-                        first.asRequest(query),
-                        headers,
-                        patienceNanos,
-                        answer -> List.of(first.isPut() ? answer.toPut() : answer))
-                : router.send(
-                        node,
-                        Request.batch(query, operations),
-                        headers,
-                        patienceNanos,
-                        answer -> answer.split(operations.size()));
+        boolean isAlone = operations.size() == 1 && first.prefersOwnRequest();
+        Request request = isAlone ? first.asRequest(query) : Request.batch(query, operations);
+        Function<Answer, List<Answer>> splitter = isAlone
+                ? answer -> List.of(first.isPut() ? answer.toPut() : answer)
+                : answer -> answer.split(operations.size());
+        return router.send(node, request, headers, patience, answer -> LateAnswer.split(answer, splitter));
     }
 }

@@ -5,19 +5,19 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The retry loop of one HTTP request: it sends, records the answers, pauses and sends again, as {@link Attempts}
- * decides. Each attempt is a {@link Race}.
+ * decides. Each attempt is a {@link Race}, and one that has timed out may still win by a {@link LateAnswer}.
  *
  * <p>Each operation of a batch is a {@link Part} with its own attempts, and only the parts that are still
  * <em>open</em>, without a final answer, are sent again. One step runs at a time, so it needs no locks.
@@ -30,7 +30,7 @@ final class Retries {
          * @param dates see {@link WriteDates#next}; empty unless this is a write that may be hedged
          */
         CompletableFuture<List<Answer>> send(
-                List<Part> open, String node, String dates, Map<String, String> headers, long patienceNanos);
+                List<Part> open, String node, String dates, Map<String, String> headers, Patience patience);
     }
 
     /** A request or operation, and its attempts so far. */
@@ -40,6 +40,7 @@ final class Retries {
         private final int index;
         private final Attempts attempts;
         private Answer last = NOT_SENT;
+        private boolean isMisconfigured;
 
         private Part(int index, Attempts attempts) {
             this.index = index;
@@ -88,7 +89,9 @@ final class Retries {
             return switch (outcome(remembersRefusals)) {
                 case DONE -> last;
                 case CONDITION_FAILED -> throw ConditionFailedException.of(last.node() + path, last);
-                case FAILED -> throw new RequestFailedException(message(path), last);
+                case FAILED ->
+                    throw new RequestFailedException(
+                            message(path), last, !isMisconfigured && Attempts.isWorthRetrying(last.status()));
                 case UNKNOWN ->
                     throw new OutcomeUnknownException(
                             "the write may still take effect: " + message(path), last.problem("type"), last.cause());
@@ -111,11 +114,16 @@ final class Retries {
     private final Routing routing;
     private final Sender sender;
     private final List<Part> parts;
+    private final LateAnswers late;
+    /** The nodes with which TLS has failed because of a certificate. */
+    private final List<String> untrusted = new ArrayList<>();
+
+    private Map<String, String> headers = Map.of();
     private @Nullable WriteDates dates;
     /** How often nodes have refused the dates. */
     private int restarts;
 
-    private int nodeCount = 1;
+    private List<String> order = List.of("");
 
     Retries(
             Call call,
@@ -130,6 +138,7 @@ final class Retries {
         this.hedging = hedging;
         this.routing = routing;
         this.sender = sender;
+        this.late = new LateAnswers(routing);
         this.parts = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             parts.add(new Part(i, attempts.get()));
@@ -149,14 +158,21 @@ final class Retries {
 
     private CompletableFuture<List<Part>> giveUp(List<Part> open, String reason) {
         open.forEach(part -> part.last = Answer.none("", false, reason));
+        return end(open);
+    }
+
+    private CompletableFuture<List<Part>> end(List<Part> open) {
+        open.forEach(part -> late.abandon(part.index));
         return completedFuture(parts);
     }
 
     private CompletableFuture<List<Part>> attempt(List<Part> open) {
+        if (open.isEmpty()) {
+            return completedFuture(parts);
+        }
         if (call.isAborted()) {
             return giveUp(open, call.abortReason());
         }
-        Map<String, String> headers;
         try {
             headers = call.headers();
         } catch (RuntimeException noToken) {
@@ -165,25 +181,74 @@ final class Retries {
         Part first = open.get(0);
         long patienceNanos = first.attempts.patienceNanos(System.nanoTime());
         if (patienceNanos <= 0) {
-            return completedFuture(parts);
+            return awaitLateAnswers(open);
         }
-        List<String> order = router.order(routing.path(), routing.copies() != Routing.Copies.READ || parts.size() > 1);
-        nodeCount = order.size();
+        order = router.order(routing.path(), routing.copies() != Routing.Copies.READ || parts.size() > 1);
         long delayNanos = hedgeDelayNanos(patienceNanos);
         if (routing.copies().needDates()) {
             if (!mayHaveActed(open)) {
-                dates = newDates(delayNanos);
+                // If the only URL has just timed out, no copy may reach a node before its deadline.
+                dates = order.size() == 1 && router.hasFailed(order.get(0)) ? null : newDates(delayNanos);
             }
             delayNanos = dates == null ? 0 : delayNanos;
         }
-        Function<String, CompletableFuture<List<Answer>>> toNode = node -> {
-            long nowNanos = System.nanoTime();
-            long leftNanos = Math.max(1, Math.min(patienceNanos, first.attempts.leftNanos(nowNanos)));
-            return sender.send(open, node, dates == null ? "" : dates.next(nowNanos), headers, leftNanos);
-        };
-        return new Race(call, router, hedging, routing, open.size(), toNode)
+        // The last attempt gets all remaining time, and so does the only node after it has run out of its share.
+        boolean isLast = first.attempts.patienceNanos(System.nanoTime() + patienceNanos) == 0
+                || (order.size() == 1 && first.last.problem("type").equals("urn:gramme:problem:timeout"));
+        return new Race(
+                        call,
+                        router,
+                        hedging,
+                        routing,
+                        open.size(),
+                        senderOf(open, isLast ? Long.MAX_VALUE : patienceNanos),
+                        late.anyVerdict())
                 .run(first.attempts.node(order), delayNanos, patienceNanos)
                 .thenCompose(copies -> ended(open, copies));
+    }
+
+    private Race.Sender senderOf(List<Part> open, long patienceNanos) {
+        return (node, maxIdleNanos) -> {
+            long nowNanos = System.nanoTime();
+            long leftNanos = Math.max(1, open.get(0).attempts.leftNanos(nowNanos));
+            Patience patience = new Patience(Math.min(patienceNanos, leftNanos), leftNanos, maxIdleNanos);
+            return sender.send(open, node, dates == null ? "" : dates.next(nowNanos), headers, patience);
+        };
+    }
+
+    /** Uses the time that is too short for another attempt. */
+    private CompletableFuture<List<Part>> awaitLateAnswers(List<Part> open) {
+        return late.isEmpty()
+                ? end(open)
+                : call.await(late.verdictOrEnd(), () -> false).thenCompose(any -> {
+                    List<Part> rest = takeLateAnswers(open);
+                    return rest.size() == open.size() ? end(rest) : awaitLateAnswers(rest);
+                });
+    }
+
+    /** Returns the parts that stay open. */
+    private List<Part> takeLateAnswers(List<Part> open) {
+        if (late.isEmpty()) {
+            return open;
+        }
+        List<Part> rest = new ArrayList<>();
+        Map<String, List<Part>> winners = new HashMap<>();
+        for (Part part : open) {
+            Answer verdict = late.verdict(part.index).orElse(null);
+            if (verdict == null) {
+                rest.add(part);
+                continue;
+            }
+            part.ended(verdict);
+            late.abandon(part.index);
+            if (dates != null && verdict.status() < 300) {
+                winners.computeIfAbsent(verdict.node(), first -> new ArrayList<>())
+                        .add(part);
+            }
+        }
+        // As in a race, the node that has applied a first copy must hear that there are others.
+        winners.forEach((node, won) -> senderOf(won, Long.MAX_VALUE).send(node, Patience.ANY_CONNECTION));
+        return rest;
     }
 
     private static boolean mayHaveActed(List<Part> open) {
@@ -222,17 +287,30 @@ final class Retries {
         for (int i = 0; i < open.size(); i++) {
             Part part = open.get(i);
             int index = i;
+            for (List<Answer> answers : copies) {
+                late.watch(part.index, answers.get(i));
+            }
             boolean isOpen = copies.size() == 1
                     ? part.ended(copies.get(0).get(index))
                     : part.ended(copies.stream().map(answers -> answers.get(index)));
             if (isOpen) {
                 again.add(part);
                 double random = ThreadLocalRandom.current().nextDouble();
-                pauseNanos = Math.max(pauseNanos, part.attempts.pauseNanos(nodeCount, random));
+                pauseNanos = Math.max(pauseNanos, part.attempts.pauseNanos(order.size(), random));
+            } else {
+                late.abandon(part.index);
             }
         }
         if (again.isEmpty()) {
             return completedFuture(parts);
+        }
+        copies.stream()
+                .map(answers -> answers.get(0))
+                .filter(Answer::isCertificateRefused)
+                .forEach(answer -> untrusted.add(answer.node()));
+        if (untrusted.containsAll(order)) {
+            again.forEach(part -> part.isMisconfigured = true);
+            return awaitLateAnswers(again);
         }
         if (dates != null && mayHaveActed(again)) {
             pauseNanos = Math.max(pauseNanos, dates.waitNanos(System.nanoTime()));
@@ -240,8 +318,17 @@ final class Retries {
             restarts += hedging.restarts.trySpend() ? 1 : MAX_RESTARTS;
         }
         if (again.get(0).attempts.patienceNanos(System.nanoTime() + pauseNanos) == 0) {
-            return completedFuture(parts);
+            return awaitLateAnswers(again);
         }
-        return call.pause(pauseNanos).thenCompose(any -> attempt(again));
+        return attemptAt(System.nanoTime() + pauseNanos, again);
+    }
+
+    private CompletableFuture<List<Part>> attemptAt(long dueNanos, List<Part> open) {
+        CompletableFuture<Boolean> pause =
+                late.anyVerdict().completeOnTimeout(false, dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+        return call.await(pause, () -> false).thenCompose(isCutShort -> {
+            List<Part> rest = takeLateAnswers(open);
+            return isCutShort && !rest.isEmpty() ? attemptAt(dueNanos, rest) : attempt(rest);
+        });
     }
 }

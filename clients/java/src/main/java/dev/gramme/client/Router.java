@@ -115,6 +115,10 @@ final class Router {
                 .findFirst();
     }
 
+    boolean hasFailed(String url) {
+        return nodes.isShunned(url, System.nanoTime());
+    }
+
     private Standing standingOf(String url, long nowNanos) {
         if (nodes.isShunned(url, nowNanos)) {
             return Standing.FAILED;
@@ -127,8 +131,8 @@ final class Router {
 
     /** See {@link NodeRequests#send}. */
     <V> CompletableFuture<V> send(
-            String url, Request request, Map<String, String> headers, long patienceNanos, Function<Answer, V> reader) {
-        return requests.send(url, request, headers, patienceNanos, answer -> reader.apply(learn(answer, headers)));
+            String url, Request request, Map<String, String> headers, Patience patience, Function<Answer, V> reader) {
+        return requests.send(url, request, headers, patience, answer -> reader.apply(learn(answer, headers)));
     }
 
     private Answer learn(Answer answer, Map<String, String> headers) {
@@ -147,9 +151,6 @@ final class Router {
             }
         } else if (answer.status() == Attempts.LOST) {
             healthOf(url).fellBehind(nowNanos);
-            if (isGiven && !nodes.isRemote(url)) {
-                discovery.failed(url);
-            }
         }
         Address found = discovery.find(url);
         return found == null || found.accepts(answer, nowNanos) || isGiven

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,11 @@ public class Transaction {
     private final Calls calls;
     private final Requests requests;
     private final ArrayNode operations = Answer.JSON.createArrayNode();
-    private final List<Function<Call, CompletableFuture<Operation>>> respellings = new ArrayList<>();
+    private final List<Patched> patches = new ArrayList<>();
     private volatile List<Answer> answers = List.of();
+
+    /** @param asText for a cluster that can't compare instants */
+    private record Patched(Operation write, Supplier<Operation> get, Patch asTimes, Patch asText) {}
 
     Transaction(Calls calls, Requests requests) {
         this.calls = calls;
@@ -132,9 +136,10 @@ public class Transaction {
     }
 
     private Transaction add(BucketView<?> view, String kind, String key, Change change) {
-        Patch patch = view.codec().patch(change);
+        Patch patch = view.codec().patch(change, true);
+        Patch asText = change.testsTimes() ? view.codec().patch(change, false) : patch;
         Operation operation = view.withJson(kind, key, patch.json());
-        respellings.add(call -> patch.respell(call, requests, () -> view.operation("get", key), operation));
+        patches.add(new Patched(operation, () -> view.operation("get", key), patch, asText));
         return add(operation);
     }
 
@@ -167,15 +172,14 @@ public class Transaction {
     private CompletableFuture<Void> send(Call call) {
         checkOpen();
         int count = operations.size();
-        CompletableFuture<Void> respelled = CompletableFuture.allOf(
-                respellings.stream().map(each -> each.apply(call)).toArray(CompletableFuture<?>[]::new));
-        CompletableFuture<Answer> committed =
-                Call.recover(respelled.thenCompose(all -> requests.commit(call, operations)), e -> {
-                    throw Edit.hasExpired(e)
-                            ? new ConditionFailedException(
-                                    "a value to be replaced has expired since it was read", e.type(), List.of())
-                            : e;
-                });
+        CompletableFuture<Answer> sent =
+                Patch.orAsText(send(call, Patched::asTimes), requests, () -> send(call, Patched::asText));
+        CompletableFuture<Answer> committed = Call.recover(sent, e -> {
+            throw Edit.hasExpired(e)
+                    ? new ConditionFailedException(
+                            "a value to be replaced has expired since it was read", e.type(), List.of())
+                    : e;
+        });
         return committed.thenAccept(answer -> {
             List<Answer> all = answer.split(count);
             if (all.get(0).status() == Attempts.LOST) {
@@ -183,5 +187,15 @@ public class Transaction {
             }
             answers = all;
         });
+    }
+
+    private CompletableFuture<Answer> send(Call call, Function<Patched, Patch> form) {
+        CompletableFuture<?>[] respelled = patches.stream()
+                .map(each -> {
+                    Patch patch = form.apply(each);
+                    return patch.respell(call, requests, each.get, each.write.with("text", patch.json()));
+                })
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(respelled).thenCompose(all -> requests.commit(call, operations));
     }
 }

@@ -6,6 +6,7 @@ import dev.gramme.client.Gramme;
 import dev.gramme.client.Secrets;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.observation.ObservationRegistry;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,8 @@ import tools.jackson.databind.json.JsonMapper;
 @AutoConfiguration
 @EnableConfigurationProperties(GrammeProperties.class)
 public final class GrammeAutoConfiguration {
+    private static final ObservedCalls.Timers NO_TIMERS = (operation, bucket) -> failure -> {};
+
     @Bean
     @ConditionalOnMissingBean
     Gramme gramme(
@@ -66,6 +69,15 @@ public final class GrammeAutoConfiguration {
     @ConditionalOnMissingBean
     AsyncGramme asyncGramme(Gramme gramme) {
         return gramme.async();
+    }
+
+    /** It runs first, so that a listener of the application replaces it. */
+    @Bean
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    GrammeCustomizer grammeMetrics(
+            ObjectProvider<ObservationRegistry> registries, ObjectProvider<ObservedCalls.Timers> timers) {
+        return builder -> builder.listener(new ObservedCalls(
+                registries.getIfUnique(() -> ObservationRegistry.NOOP), timers.getIfAvailable(() -> NO_TIMERS)));
     }
 
     private static Gramme.Builder builder(GrammeConnectionDetails connection) {
@@ -128,17 +140,24 @@ public final class GrammeAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterRegistry.class)
     static class MetricsConfiguration {
-        /** It runs first, so that a listener of the application replaces it. */
         @Bean
-        @Order(Ordered.HIGHEST_PRECEDENCE)
-        GrammeCustomizer grammeMetrics(ObjectProvider<MeterRegistry> registries) {
-            return builder -> registries.ifAvailable(registry -> builder.listener((operation, bucket) -> {
-                Timer.Sample sample = Timer.start(registry);
-                return failure -> sample.stop(Timer.builder("gramme.client.calls")
-                        .description("Duration of calls to Gramme, including retries")
-                        .tags("operation", operation, "bucket", bucket, "outcome", CallListener.outcome(failure))
-                        .register(registry));
-            }));
+        ObservedCalls.Timers grammeTimers(ObjectProvider<MeterRegistry> registries) {
+            MeterRegistry registry = registries.getIfAvailable();
+            return registry == null
+                    ? NO_TIMERS
+                    : (operation, bucket) -> {
+                        Timer.Sample sample = Timer.start(registry);
+                        return failure -> sample.stop(Timer.builder("gramme.client.calls")
+                                .description("Duration of calls to Gramme, including retries")
+                                .tags(
+                                        "operation",
+                                        operation,
+                                        "bucket",
+                                        bucket,
+                                        "outcome",
+                                        CallListener.outcome(failure))
+                                .register(registry));
+                    };
         }
     }
 

@@ -34,6 +34,14 @@ import tools.jackson.databind.ser.std.StdSerializer;
 /** Adapts a mapper of Jackson 3. It works with a copy that keeps the offsets and zones of times. */
 public final class Jackson3Mapper implements ValueMapper {
     private final JsonMapper mapper;
+    private final boolean sortsTimes;
+
+    private Jackson3Mapper(JsonMapper adjusted, SortableTimes times) {
+        mapper = adjusted.rebuild()
+                .addModule(new SimpleModule("gramme-times").setSerializerModifier(times))
+                .build();
+        sortsTimes = true;
+    }
 
     public Jackson3Mapper(JsonMapper original) {
         // A patch may create a document with only some of its fields, and older values lack newer fields.
@@ -47,6 +55,17 @@ public final class Jackson3Mapper implements ValueMapper {
             module.addSerializer(new ZonedDateTimeSerializer(DateTimeFormatter.ISO_ZONED_DATE_TIME));
         }
         mapper = copy.rebuild().addModule(module).build();
+        sortsTimes = false;
+    }
+
+    @Override
+    public ValueMapper withSortableTimes() {
+        return new Jackson3Mapper(mapper, new SortableTimes());
+    }
+
+    @Override
+    public boolean convertsTimes() {
+        return sortsTimes;
     }
 
     @Override

@@ -14,12 +14,17 @@ import dev.gramme.client.Gramme;
 import dev.gramme.spring.cache.GrammeCacheAutoConfiguration;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationHandler;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.SenderContext;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -158,6 +163,57 @@ class StarterTest {
     }
 
     @Test
+    void calls_are_observations_and_sampled_ones_carry_their_trace() {
+        List<String> seen = new ArrayList<>();
+        ObservationRegistry registry = ObservationRegistry.create();
+        registry.observationConfig().observationHandler(new ObservationHandler<SenderContext<Object>>() {
+            @Override
+            public boolean supportsContext(Observation.Context context) {
+                return context instanceof SenderContext;
+            }
+
+            @Override
+            public void onStart(SenderContext<Object> call) {
+                call.getSetter()
+                        .set(
+                                call.getCarrier(),
+                                "traceparent",
+                                call.getContextualName().startsWith("get") ? "01" : "00");
+            }
+
+            @Override
+            public void onStop(SenderContext<Object> call) {
+                seen.add(call.getContextualName()
+                        + ' '
+                        + call.getLowCardinalityKeyValue("outcome").getValue());
+            }
+        });
+        application
+                .withBean(ObservationRegistry.class, () -> registry)
+                .run(context -> context.getBean(Gramme.class)
+                        .bucket("lines", String.class)
+                        .get("none"));
+        ObservedCalls calls = new ObservedCalls(registry, (operation, bucket) -> failure -> {});
+
+        assertThat(seen).containsExactly("get lines ok");
+        assertThat(calls.started("get", "b").headers()).containsEntry("traceparent", "01");
+        assertThat(calls.started("put", "b").headers()).isEmpty();
+    }
+
+    @Test
+    void sortable_times_are_in_utc_unless_a_field_has_a_pattern() throws IOException {
+        record Two(
+                ZonedDateTime at,
+                @JsonFormat(pattern = "HH:mm") ZonedDateTime own) {}
+        ZonedDateTime nine = ZonedDateTime.parse("2027-03-01T09:00+01:00[Europe/Rome]");
+
+        assertThat(new Jackson3Mapper(JsonMapper.shared())
+                        .withSortableTimes()
+                        .write(new Two(nine, nine), Two.class, null))
+                .isEqualTo("{\"at\":\"2027-03-01T08:00:00.000000000Z\",\"own\":\"09:00\"}");
+    }
+
+    @Test
     void health_and_metrics_follow_the_client() {
         application.withBean(SimpleMeterRegistry.class).run(context -> {
             HealthIndicator health = context.getBean(HealthIndicator.class);
@@ -179,7 +235,7 @@ class StarterTest {
                 .withClassLoader(new FilteredClassLoader(HealthIndicator.class, MeterRegistry.class))
                 .run(context -> assertThat(context)
                         .hasSingleBean(Gramme.class)
-                        .doesNotHaveBean("grammeMetrics")
+                        .doesNotHaveBean("grammeTimers")
                         .doesNotHaveBean("cacheManager"));
     }
 

@@ -44,6 +44,8 @@ public final class Comparison {
     /** If present, the only difference that counts is that one of these objects has another class in the copy. */
     private final @Nullable Predicate<Object> mustKeepClass;
 
+    private boolean ignoresOffsets;
+
     private Comparison(Function<Class<?>, List<Field>> fields, @Nullable Predicate<Object> mustKeepClass) {
         this.fields = fields;
         this.mustKeepClass = mustKeepClass;
@@ -54,6 +56,14 @@ public final class Comparison {
             @Nullable Object value, @Nullable Object copy, Function<Class<?>, List<Field>> fields) {
         return Optional.ofNullable(new Comparison(fields, null).compare(value, copy))
                 .map("value"::concat);
+    }
+
+    /** Like {@link #difference}, but times count by their instant. */
+    static Optional<String> differenceBesidesOffsets(
+            Object value, @Nullable Object copy, Function<Class<?>, List<Field>> fields) {
+        Comparison comparison = new Comparison(fields, null);
+        comparison.ignoresOffsets = true;
+        return Optional.ofNullable(comparison.compare(value, copy)).map("value"::concat);
     }
 
     /** Describes the first of the selected objects that would come back as another class. */
@@ -89,6 +99,9 @@ public final class Comparison {
     }
 
     private @Nullable String compareObjects(Object value, Object copy) {
+        if (ignoresOffsets && Times.isTime(value) && Times.isTime(copy)) {
+            return changedUnless(Times.instantOf(value).equals(Times.instantOf(copy)));
+        }
         if (value instanceof Date one && copy instanceof Date other) {
             return changedUnless(
                     one.getClass() == other.getClass() ? one.equals(other) : one.getTime() == other.getTime());

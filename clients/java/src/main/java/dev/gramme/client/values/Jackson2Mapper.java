@@ -35,13 +35,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Jackson2Mapper implements ValueMapper {
     private final ObjectMapper original;
+    private final boolean sortsTimes;
     private volatile @Nullable Copy latest;
 
     /** @param settings the parts of the original that Jackson replaces when it is configured */
     private record Copy(List<?> settings, ObjectMapper mapper) {}
 
     public Jackson2Mapper(ObjectMapper original) {
+        this(original, false);
+    }
+
+    private Jackson2Mapper(ObjectMapper original, boolean sortsTimes) {
         this.original = original;
+        this.sortsTimes = sortsTimes;
+    }
+
+    @Override
+    public ValueMapper withSortableTimes() {
+        return new Jackson2Mapper(original, true);
     }
 
     /** It writes dates in ISO 8601, which indexes can sort, and still reads those that were written as numbers. */
@@ -75,12 +86,19 @@ public final class Jackson2Mapper implements ValueMapper {
         try {
             copy = original.copy();
         } catch (IllegalStateException subclassWithoutCopy) {
+            if (sortsTimes) {
+                throw new IllegalStateException(
+                        "sortable times need a mapper that implements copy()", subclassWithoutCopy);
+            }
             return original;
         }
         // This shares what Jackson changes in place, such as mix-ins and subtypes.
         copy.setConfig(original.getSerializationConfig()).setConfig(original.getDeserializationConfig());
         SimpleModule module = new SimpleModule("gramme").setSerializerModifier(new TreesOfJackson3());
-        if (convertsTimes()) {
+        if (sortsTimes) {
+            copy.registerModule(new SimpleModule("gramme-times").setSerializerModifier(new SortableTimes()));
+        }
+        if (hasTimeZone()) {
             return copy.registerModule(module);
         }
         copy.disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
@@ -152,6 +170,10 @@ public final class Jackson2Mapper implements ValueMapper {
 
     @Override
     public boolean convertsTimes() {
+        return sortsTimes || hasTimeZone();
+    }
+
+    private boolean hasTimeZone() {
         SerializationConfig config = original.getSerializationConfig();
         return config.hasExplicitTimeZone()
                 && config.isEnabled(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE);

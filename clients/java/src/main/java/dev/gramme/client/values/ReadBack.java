@@ -18,7 +18,15 @@ public final class ReadBack {
     private final Exemptions exemptions;
     private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
+    private final boolean ignoresOffsets;
+
     public ReadBack(ValueMapper mapper) {
+        this(mapper, false);
+    }
+
+    /** @param ignoresOffsets whether the application has asked for its times to be converted */
+    public ReadBack(ValueMapper mapper, boolean ignoresOffsets) {
+        this.ignoresOffsets = ignoresOffsets;
         this.mapper = mapper;
         this.exemptions = new Exemptions(mapper);
     }
@@ -30,7 +38,9 @@ public final class ReadBack {
      */
     public Optional<String> lostClass(Object value, Type type, byte[] json) throws IOException {
         Object copy = mapper.read(json, type);
-        Optional<String> difference = Comparison.difference(value, copy, exemptions::comparedFields);
+        Optional<String> difference = ignoresOffsets
+                ? Comparison.differenceBesidesOffsets(value, copy, exemptions::comparedFields)
+                : Comparison.difference(value, copy, exemptions::comparedFields);
         if (difference.isEmpty()) {
             return difference;
         }

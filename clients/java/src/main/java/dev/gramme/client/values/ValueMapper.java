@@ -31,4 +31,9 @@ public interface ValueMapper {
     default boolean convertsTimes() {
         return false;
     }
+
+    /** Returns a mapper that writes each time as {@link Times#sortable} does. */
+    default ValueMapper withSortableTimes() {
+        throw new UnsupportedOperationException(getClass().getName() + " must implement withSortableTimes");
+    }
 }

@@ -87,6 +87,10 @@ public class ReactiveBucket<T> {
                 .map(lease -> lease.map(ReactiveLease::new));
     }
 
+    public ReactiveBucket<T> withSortableTimes() {
+        return new ReactiveBucket<>(bucket.withSortableTimes());
+    }
+
     public ReactiveBucket<T> unchecked() {
         return new ReactiveBucket<>(bucket.unchecked());
     }

@@ -22,7 +22,7 @@ public interface GrammeBuildConfig {
     @WithDefault("true")
     boolean metricsEnabled();
 
-    /** Whether to send {@code traceparent} with each call, if the application has OpenTelemetry. */
+    /** Whether each call gets a span and {@code traceparent}, if the application has OpenTelemetry. */
     @WithName("tracing.enabled")
     @WithDefault("true")
     boolean tracingEnabled();

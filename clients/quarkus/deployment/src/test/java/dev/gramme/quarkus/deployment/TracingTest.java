@@ -36,7 +36,7 @@ class TracingTest {
     List<GrammeCustomizer> customizers;
 
     @Test
-    void calls_carry_the_span_in_which_they_begin() throws IOException {
+    void calls_get_their_own_spans_in_the_current_trace() throws IOException {
         List<String> parents = new CopyOnWriteArrayList<>();
         HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         node.createContext("/", exchange -> {
@@ -45,8 +45,9 @@ class TracingTest {
             exchange.close();
         });
         node.start();
-        Gramme.Builder builder =
-                Gramme.builder("http://127.0.0.1:" + node.getAddress().getPort());
+        Gramme.Builder builder = Gramme.builder(
+                        "http://127.0.0.1:" + node.getAddress().getPort())
+                .tracing(false);
         customizers.forEach(customizer -> customizer.customize("default", builder));
         Span span = tracer.spanBuilder("checkout").startSpan();
 
@@ -60,9 +61,8 @@ class TracingTest {
             node.stop(0);
         }
 
-        String parent = "00-" + span.getSpanContext().getTraceId() + "-"
-                + span.getSpanContext().getSpanId() + "-"
-                + span.getSpanContext().getTraceFlags().asHex();
-        assertThat(parents).containsExactly(parent, parent, "null");
+        assertThat(parents).hasSize(3).doesNotHaveDuplicates().endsWith("null");
+        assertThat(parents.subList(0, 2))
+                .allMatch(parent -> parent.contains(span.getSpanContext().getTraceId()));
     }
 }

@@ -116,7 +116,7 @@ public class GrammeClients {
         own.hedging().or(() -> ofProducer(name, "hedging", Boolean.class)).ifPresent(builder::hedging);
         own.local().or(() -> ofProducer(name, "local", Boolean.class)).ifPresent(builder::local);
         warnIfUnencrypted(name, own);
-        builder.mapper(mapper);
+        builder.mapper(mapper).tracing(false);
         customizers.forEach(customizer -> customizer.customize(name, builder));
         return builder.connect();
     }

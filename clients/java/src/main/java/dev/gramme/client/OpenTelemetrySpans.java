@@ -1,0 +1,95 @@
+package dev.gramme.client;
+
+import io.opentelemetry.api.GlobalOpenTelemetry;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.StatusCode;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.Context;
+import java.lang.reflect.Field;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Gives each call a span. Only {@link Tracing} may refer to this class, because OpenTelemetry is optional. */
+final class OpenTelemetrySpans implements CallListener {
+    /** Getting the global instance before the application has set it would make that setup fail. */
+    private final BooleanSupplier isSetUp;
+
+    private OpenTelemetrySpans(BooleanSupplier isSetUp) {
+        this.isSetUp = isSetUp;
+    }
+
+    static CallListener create(boolean setsItselfUp) {
+        return new OpenTelemetrySpans(setsItselfUp ? () -> true : setupTest());
+    }
+
+    private static BooleanSupplier setupTest() {
+        try {
+            var unused = GlobalOpenTelemetry.isSet();
+            return GlobalOpenTelemetry::isSet;
+        } catch (NoSuchMethodError olderApi) {
+            return OpenTelemetrySpans::isSetInOlderApi;
+        }
+    }
+
+    private static boolean isSetInOlderApi() {
+        try {
+            Field global = GlobalOpenTelemetry.class.getDeclaredField("globalOpenTelemetry");
+            return global.trySetAccessible() && global.get(null) != null;
+        } catch (ReflectiveOperationException hidden) {
+            return false;
+        }
+    }
+
+    @Override
+    public Observation started(String operation, String bucket) {
+        Span parent = Span.current();
+        boolean isLoneProbe =
+                operation.equals("isReady") && !parent.getSpanContext().isValid();
+        if (isLoneProbe || !isSetUp.getAsBoolean()) {
+            return new Traced(Span.getInvalid(), headersOf(parent));
+        }
+        Span span = GlobalOpenTelemetry.getTracer("dev.gramme.client")
+                .spanBuilder((operation + ' ' + bucket).strip())
+                .setSpanKind(SpanKind.CLIENT)
+                .setAttribute("db.system.name", "gramme")
+                .setAttribute("db.operation.name", operation)
+                .startSpan();
+        if (!bucket.isEmpty()) {
+            span.setAttribute("db.collection.name", bucket);
+        }
+        // A header of its own would keep a call that nobody records out of shared batches.
+        return new Traced(span, headersOf(span.getSpanContext().isSampled() ? span : parent));
+    }
+
+    /** Nodes read only W3C's headers, whichever propagators the application uses. */
+    private static Map<String, String> headersOf(Span span) {
+        if (!span.getSpanContext().isValid()) {
+            return Map.of();
+        }
+        Map<String, String> headers = new HashMap<>();
+        W3CTraceContextPropagator.getInstance()
+                .inject(Context.root().with(span), headers, (carrier, name, value) -> headers.put(name, value));
+        return headers;
+    }
+
+    private record Traced(Span span, Map<String, String> headers) implements Observation {
+        @Override
+        public void hedged() {
+            span.addEvent("hedged");
+        }
+
+        /** The exception's message stays out of the span, because it has the key. */
+        @Override
+        public void ended(@Nullable Throwable failure) {
+            span.setAttribute("gramme.outcome", CallListener.outcome(failure));
+            if (failure != null && !(failure instanceof ConditionFailedException)) {
+                span.setStatus(StatusCode.ERROR)
+                        .setAttribute("error.type", failure.getClass().getName());
+            }
+            span.end();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.gramme.client;
+
+import org.jspecify.annotations.Nullable;
+
+/** Finds out whether the application has OpenTelemetry, without loading anything that needs it. */
+final class Tracing {
+    static final CallListener NONE = (operation, bucket) -> failure -> {};
+
+    /** As a constant, this keeps the unresolved classes out of a native image. */
+    private static final boolean HAS_API =
+            exists("io.opentelemetry.api.GlobalOpenTelemetry", Tracing.class.getClassLoader());
+
+    private Tracing() {}
+
+    static CallListener ifAvailable() {
+        if (HAS_API) {
+            return OpenTelemetrySpans.create(
+                    exists("io.opentelemetry.javaagent.OpenTelemetryAgent", ClassLoader.getSystemClassLoader())
+                            || Boolean.getBoolean("otel.java.global-autoconfigure.enabled")
+                            || Boolean.parseBoolean(System.getenv("OTEL_JAVA_GLOBAL_AUTOCONFIGURE_ENABLED")));
+        }
+        return NONE;
+    }
+
+    private static boolean exists(String name, @Nullable ClassLoader loader) {
+        try {
+            Class.forName(name, false, loader);
+            return true;
+        } catch (ClassNotFoundException | LinkageError absent) {
+            return false;
+        }
+    }
+}

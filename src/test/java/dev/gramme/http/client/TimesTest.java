@@ -1,0 +1,148 @@
+package dev.gramme.http.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import dev.gramme.cli.FakeNode;
+import dev.gramme.cli.FakeNode.Reply;
+import dev.gramme.client.Bucket;
+import dev.gramme.client.Change;
+import dev.gramme.client.ConditionFailedException;
+import dev.gramme.client.Gramme;
+import dev.gramme.client.OutcomeUnknownException;
+import dev.gramme.client.Range;
+import dev.gramme.http.RestServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TimesTest {
+    private static final Instant NOW = Instant.parse("2027-03-01T13:00:00Z");
+    private static RestServer server;
+
+    @AutoClose
+    private final Gramme gramme = Gramme.connect(server.url());
+
+    record Auction(String house, OffsetDateTime closes) {
+        static Auction until(String time) {
+            return new Auction("main", OffsetDateTime.parse("2027-03-01T" + time));
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        server = new RestServer(directory);
+    }
+
+    @AfterAll
+    static void stop() {
+        server.close();
+    }
+
+    private static Change bid(Object now) {
+        return Change.increment("/bids", 1).onlyIf("/closes", "greaterThan", now);
+    }
+
+    @Test
+    void a_time_is_compared_by_its_instant_and_a_string_by_its_bytes() {
+        gramme.ensure("auctions", Map.of("consistency", "strong"));
+        Bucket<Auction> auctions = gramme.bucket("auctions", Auction.class);
+        auctions.putAll(Map.of("Rome", Auction.until("13:30+01:00"), "New York", Auction.until("10:00-05:00")));
+
+        for (Object now : List.of(NOW, Date.from(NOW), ZonedDateTime.parse(NOW + "[Europe/London]"))) {
+            assertThatThrownBy(() -> auctions.patch("Rome", bid(now))).isInstanceOf(ConditionFailedException.class);
+            assertThat(auctions.patchAndGet("New York", bid(now))).isEqualTo(Auction.until("10:00-05:00"));
+            gramme.transaction()
+                    .patch(auctions, "New York", bid(now))
+                    .check(auctions, "Rome", Change.none().ifAtMost("/closes", now))
+                    .commit();
+        }
+        auctions.patch("Rome", bid(NOW.toString()).ifAtMost("/closes", NOW));
+    }
+
+    @Test
+    void older_nodes_compare_text_after_one_warning_unless_a_first_attempt_may_have_acted() throws IOException {
+        AtomicBoolean losesOne = new AtomicBoolean();
+        Function<FakeNode.Asked, Reply> released = request -> losesOne.getAndSet(false)
+                ? Reply.lost()
+                : request.body().contains("asTimes")
+                        ? Reply.of(400, "{\"detail\":\"there is no test 'asTimes'\"}")
+                        : Reply.json("[{\"status\":204}]");
+        try (FakeNode node = new FakeNode();
+                Gramme client = Gramme.connect(node.url())) {
+            node.answering(released).batches = released;
+            Bucket<Auction> auctions = client.bucket("b", Auction.class);
+
+            assertThat(ClientWarnings.during(() -> {
+                        auctions.patch("k", bid(NOW));
+                        client.transaction().patch(auctions, "k", bid(NOW)).commit();
+                    }))
+                    .singleElement()
+                    .asString()
+                    .contains("Upgrade all nodes");
+            losesOne.set(true);
+            assertThatThrownBy(() -> auctions.patch("k", bid(NOW))).isInstanceOf(OutcomeUnknownException.class);
+        }
+    }
+
+    @Test
+    void an_index_sorts_sortable_times_and_other_bounds_warn_once() {
+        gramme.ensure("sorted", Map.of("indexes", Map.of("closes", List.of("/house", "/closes"))));
+        Bucket<Auction> plain = gramme.bucket("sorted", Auction.class);
+        Bucket<Auction> sorted = plain.withSortableTimes();
+        List<String> times = List.of("13:30+01:00", "13:00Z", "13:00:00.250Z", "10:00-05:00");
+        Range open = Range.all().from(NOW).to(NOW.plusSeconds(86_400));
+
+        assertThat(ClientWarnings.during(() -> {
+                    times.forEach(time -> sorted.put(time, Auction.until(time)));
+                    Awaitility.await()
+                            .atMost(Duration.ofMinutes(1))
+                            .ignoreExceptions()
+                            .untilAsserted(() -> assertThat(
+                                            sorted.query("closes", "main", open).map(Bucket.Entry::key))
+                                    .isEqualTo(times.subList(1, 4)));
+                }))
+                .isEmpty();
+        assertThat(ClientWarnings.during(
+                        () -> plain.query("closes", "main", open).forEach(entry -> {})))
+                .singleElement()
+                .asString()
+                .contains("withSortableTimes");
+    }
+
+    @Test
+    void only_times_without_a_format_of_their_own_become_sortable() {
+        record Mixed(
+                List<ZonedDateTime> zoned,
+                Date date,
+                String text,
+                @JsonFormat(shape = JsonFormat.Shape.NUMBER) Date own) {}
+        Mixed value = new Mixed(
+                List.of(ZonedDateTime.parse(NOW + "[Europe/Rome]")), Date.from(NOW), NOW.toString(), new Date(5));
+
+        gramme.bucket("mixed", Mixed.class).withSortableTimes().put("k", value);
+
+        assertThat(gramme.bucket("mixed", String.class).get("k"))
+                .contains("{\"zoned\":[\"#.000000000Z\"],\"date\":\"#.000000000Z\",\"text\":\"#Z\",\"own\":5}"
+                        .replace("#", "2027-03-01T13:00:00"));
+        assertThatThrownBy(() -> gramme.bucket("mixed", Instant.class)
+                        .withSortableTimes()
+                        .put("k", Instant.MAX))
+                .hasMessageContaining("would not sort");
+    }
+}
