@@ -1,4 +1,5 @@
 import { CALL_OPTIONS, type CallOptions, checkName, checkOptions, type Key, keyBytes, withQuery } from "./arguments.js";
+import { sendAll } from "./batches.js";
 import type { Change } from "./change.js";
 import { GrammeError, ignoreFailedCondition, OutcomeUnknownError } from "./errors.js";
 import { Feed } from "./feed.js";
@@ -6,6 +7,7 @@ import { CONDITIONS, Keyspace, WRITE_OPTIONS, type WriteConditions, type WriteOp
 import type { Operation } from "./operation.js";
 import { deleteRange, Listing, type ListOptions, type Range } from "./ranges.js";
 import type { Lookup, Stored } from "./stored.js";
+import { boundOf, orAsText } from "./times.js";
 import type { Answer } from "./transport/answer.js";
 import { type UpdateOptions, update } from "./update.js";
 
@@ -18,7 +20,6 @@ const RANGE = ["prefix", "from", "to"] as const;
 const LIST_OPTIONS = [...RANGE, "reverse", "pageSize", "after", ...CALL_OPTIONS] as const;
 /** This condition always holds, but makes the node read the key first and replace what it finds. */
 const NO_ETAG = '"none"';
-const MAX_CONCURRENT_KEYS = 32;
 
 /** Lets a transaction build a bucket's operations. */
 export const KEYSPACE = Symbol("keyspace");
@@ -48,19 +49,26 @@ export class Bucket<T> {
   /** Also tells whether the key's owners have confirmed the result. */
   async lookup(key: Key, options: CallOptions = {}): Promise<Lookup<T>> {
     checkOptions(options, CALL_OPTIONS);
-    const answer = await this.#send(this.#keyspace.operation("get", key), options);
+    return this.#lookupOf(key, await this.#send(this.#keyspace.operation("get", key), options));
+  }
+
+  #lookupOf(key: Key, answer: Answer): Lookup<T> {
     const stored = this.#keyspace.decoder.stored(key, answer);
     return { value: stored?.value, stored, unconfirmed: answer.isUnconfirmed };
   }
 
-  /** Returns a lookup for each key, in their order. The timeout applies to each. */
+  /** Returns a lookup for each key, in their order. The timeout applies to each batch. */
   async lookupAll(keys: readonly Key[], options: CallOptions = {}): Promise<Lookup<T>[]> {
-    return mapConcurrently(keys, (key) => this.lookup(key, options));
+    checkOptions(options, CALL_OPTIONS);
+    const gets = keys.map((key) => this.#keyspace.operation("get", key));
+    return (await sendAll(this.#keyspace, gets, options)).map((answer, index) =>
+      this.#lookupOf(keys[index] ?? "", answer),
+    );
   }
 
-  /** Returns the values in the order of the keys. The timeout applies to each key. */
+  /** Returns the values in the order of the keys. The timeout applies to each batch. */
   async getAll(keys: readonly Key[], options: CallOptions = {}): Promise<(T | undefined)[]> {
-    return mapConcurrently(keys, (key) => this.get(key, options));
+    return (await this.lookupAll(keys, options)).map(({ value }) => value);
   }
 
   /** Replaces the key's value, with its siblings, metadata and expiry. */
@@ -68,7 +76,7 @@ export class Bucket<T> {
     await this.#send(this.#put(key, value, options), options);
   }
 
-  /** Writes the values independently of each other. The timeout applies to each. */
+  /** Writes the values independently of each other. The timeout applies to each batch. */
   async putAll(
     entries: Iterable<readonly [Key, T]>,
     options: Omit<PutOptions, keyof WriteConditions> = {},
@@ -77,7 +85,11 @@ export class Bucket<T> {
       Array.from(entries, ([key, value]) => [keyBytes(key).toString("hex"), this.#put(key, value, options)]),
     );
     try {
-      await mapConcurrently([...lastOfEachKey.values()], (put) => this.#send(put, options));
+      const { ifMatch, ifAbsent }: PutOptions = options;
+      // JavaScript can pass the conditions that the type leaves out.
+      if (ifMatch || ifAbsent)
+        await this.#keyspace.transport.call(options, (call) => this.#keyspace.requireStrong(call, "a condition"));
+      await sendAll(this.#keyspace, [...lastOfEachKey.values()], options);
     } catch (error) {
       if (!(error instanceof GrammeError)) throw error;
       throw new OutcomeUnknownError(`some values may have been written: ${error.message}`, error.status, error.problem);
@@ -154,10 +166,16 @@ export class Bucket<T> {
   query(
     index: string,
     equals: string | number | bigint | boolean,
-    options: ListOptions<string | number | bigint> = {},
+    options: ListOptions<string | number | bigint | Date> = {},
   ): Listing<T> {
     checkOptions(options, LIST_OPTIONS);
-    return new Listing(this.#whole("query"), options, { index: checkName("the name of an index", index), equals });
+    const { bucket, transport } = this.#keyspace;
+    const [from, to] = [options.from, options.to].map((bound) => boundOf(bound, bucket, transport));
+    return new Listing(
+      this.#whole("query"),
+      { ...options, from, to },
+      { index: checkName("the name of an index", index), equals },
+    );
   }
 
   /** Returns the records beneath a key. Its methods take sort keys. */
@@ -184,22 +202,7 @@ export class Bucket<T> {
   #send(operation: Operation, options: WriteConditions & CallOptions): Promise<Answer> {
     return this.#keyspace.transport.call(options, async (call) => {
       if (options.ifMatch || options.ifAbsent) await this.#keyspace.requireStrong(call, "a condition");
-      return this.#keyspace.send(call, operation);
+      return orAsText(this.#keyspace.transport, (form) => this.#keyspace.send(call, form(operation)));
     });
   }
-}
-
-/** Starts no more work after the first failure, and throws it when the rest has ended. */
-async function mapConcurrently<A, B>(inputs: readonly A[], work: (input: A) => Promise<B>): Promise<B[]> {
-  const queue = inputs.entries();
-  const results: B[] = [];
-  const failures: unknown[] = [];
-  const worker = async () => {
-    for (const [index, input] of queue) {
-      if (failures.length === 0) results[index] = await work(input);
-    }
-  };
-  await Promise.all(Array.from({ length: MAX_CONCURRENT_KEYS }, () => worker().catch((error) => failures.push(error))));
-  if (failures.length > 0) throw failures[0];
-  return results;
 }

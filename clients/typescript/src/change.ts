@@ -1,9 +1,9 @@
 /** A JSON Pointer, such as `/address/city`. */
 export type Pointer = `/${string}`;
 
-type Comparable = string | number | bigint;
+type Comparable = string | number | bigint | Date;
 
-/** Tests of one field, all of which must pass. */
+/** Tests of one field, all of which must pass. A `Date` is compared with a stored time by its instant. */
 export interface Tests {
   equals?: unknown;
   notEquals?: unknown;

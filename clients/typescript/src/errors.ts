@@ -29,7 +29,7 @@ export class GrammeError extends Error {
 
   /** Whether the cluster was unreachable or busy, so that a later call may succeed. */
   get isTransient(): boolean {
-    return isTransient(this.status);
+    return isTransient(this.status) && !isCertificateRefusal(this.cause);
   }
 }
 
@@ -65,6 +65,11 @@ export class LockLostError extends Error {
 
 export function isTransient(status: number): boolean {
   return status === 0 || status === 408 || status === 429 || status >= 500;
+}
+
+/** Whether either side of a connection has refused the other's certificate. */
+export function isCertificateRefusal(cause: unknown): boolean {
+  return /CERT|LEAF_SIGNATURE|UNKNOWN_CA|INVALID_CA/.test(`${(cause as { code?: string } | undefined)?.code}`);
 }
 
 /** A handler for `catch` that turns a failed condition into `undefined`. */

@@ -21,6 +21,7 @@ export type { BucketOptions, TtlSeconds, WriteConditions, WriteOptions } from ".
 export type { BucketProperties } from "./properties.js";
 export type { Entry, Listing, ListOptions, Page, Range } from "./ranges.js";
 export type { Lookup, Stored } from "./stored.js";
+export { sortableTime } from "./times.js";
 export type { Transaction } from "./transaction.js";
 export type { Urls } from "./transport/addresses.js";
 export type { ClientOptions } from "./transport/transport.js";

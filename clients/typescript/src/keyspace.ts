@@ -4,6 +4,7 @@ import { FORMATS, type Format, formatOf } from "./formats.js";
 import { type Operation, toRequest } from "./operation.js";
 import type { Properties } from "./properties.js";
 import { Decoder } from "./stored.js";
+import { hasTimes, spelled } from "./times.js";
 import type { Answer, Fields } from "./transport/answer.js";
 import type { Call } from "./transport/call.js";
 import type { Transport } from "./transport/transport.js";
@@ -110,9 +111,13 @@ export class Keyspace<T> {
   }
 }
 
-export function changeFields(change: Change): Pick<Operation, "contentType" | "body"> {
+export function changeFields(change: Change): Pick<Operation, "contentType" | "body" | "bodyAsText"> {
   checkConditions(change.if);
-  return { contentType: FORMATS.json.contentType, body: Buffer.from(FORMATS.json.encode(change)) };
+  const { contentType, encode } = FORMATS.json;
+  const conditions = change.if;
+  if (!conditions || !hasTimes(conditions)) return { contentType, body: Buffer.from(encode(change)) };
+  const bodyOf = (asTimes: boolean) => Buffer.from(encode({ ...change, if: spelled(conditions, asTimes) }));
+  return { contentType, body: bodyOf(true), bodyAsText: bodyOf(false) };
 }
 
 function conditionFields(conditions: WriteConditions): Fields {

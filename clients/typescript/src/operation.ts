@@ -13,11 +13,14 @@ export interface Operation extends Fields {
   key: Buffer;
   sort?: Buffer | undefined;
   body?: Buffer | undefined;
+  /** Replaces the body if the cluster can't compare instants. */
+  bodyAsText?: Buffer;
+  idempotencyKey?: string;
   returnsValue?: boolean;
 }
 
 /** Returns the operation as a batch or a transaction takes it. */
-export function toJson({ key, sort, body, returnsValue: _, ...fields }: Operation): object {
+export function toJson({ key, sort, body, returnsValue: _, bodyAsText: __, ...fields }: Operation): object {
   return {
     ...fields,
     keyBase64: key.toString("base64"),
@@ -37,6 +40,7 @@ export function toRequest(operation: Operation, quorum: string | undefined): Req
     target: { bucket, key },
     hedge,
     body,
+    idempotencyKey: operation.idempotencyKey,
     takesTimeout: true,
   };
   // Only a batch takes an exact expiry.

@@ -3,6 +3,8 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { test } from "node:test";
 import { promisify } from "node:util";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { ConditionFailedError, connect, type Lock, LockBusyError, LockLostError } from "../src/index.js";
 import {
   answering,
@@ -189,4 +191,18 @@ test("refused calls do not prolong a window", async () => {
   const limiter = gramme.rateLimiter(await newBucket(KINDS.strong), { limit: 1, windowSeconds: 1 });
   await limiter.tryAcquire("ann");
   await until(async () => (await limiter.tryAcquire("ann")).allowed);
+});
+
+test("a lock that nobody can release any more is reported", async (t) => {
+  const warnings = t.mock.method(process, "emitWarning", () => {}).mock;
+  const own = connect(clusterUrls());
+  t.after(() => own.close());
+  await own
+    .locks(await newBucket({ consistency: "strong" }), { leaseSeconds: 6 })
+    .acquire("forgotten")
+    .then(() => {});
+  setFlagsFromString("--expose-gc");
+  await new Promise(setImmediate);
+  runInNewContext("gc()");
+  await until(() => warnings.calls.some((call) => `${call.arguments[0]}`.includes("forgotten was never released")));
 });

@@ -17,6 +17,46 @@ export const ENDED = Symbol("ended");
 export class Lock {
   /** The fencing token, which is higher than that of every earlier holder. */
   readonly token: number;
+  readonly #held: HeldLock;
+
+  /** @param renewedMillis when the last successful renewal was sent, on the monotonic clock */
+  constructor(transport: Transport, lease: Lease, token: number, renewedMillis: number) {
+    this.token = token;
+    this.#held = new HeldLock(transport, lease, renewedMillis, new WeakRef(this));
+  }
+
+  /** Aborts with a `LockLostError` if the lock is lost. Pass it to the work that the lock protects. */
+  get lost(): AbortSignal {
+    return this.#held.lost;
+  }
+
+  get isHeld(): boolean {
+    return this.#held.isHeld;
+  }
+
+  get [GUARD](): Operation {
+    return this.#held[GUARD];
+  }
+
+  get [ENDED](): Promise<void> {
+    return this.#held[ENDED];
+  }
+
+  /** Lets the process exit while it holds the lock, which then ends with its lease. */
+  unref(): this {
+    this.#held.unref();
+    return this;
+  }
+
+  /** May be called again. If it fails, the lock ends with its lease, so it waits no longer than that. */
+  release(): Promise<void> {
+    return this.#held.release();
+  }
+}
+
+/** Renews a lock. It refers to the application's object only weakly, and so notices when nobody can release it. */
+class HeldLock {
+  #handle: WeakRef<Lock> | undefined;
   readonly #transport: Transport;
   readonly #lease: Lease;
   readonly #lost = new AbortController();
@@ -31,9 +71,8 @@ export class Lock {
     this.#end = resolve;
   });
 
-  /** @param renewedMillis when the last successful renewal was sent, on the monotonic clock */
-  constructor(transport: Transport, lease: Lease, token: number, renewedMillis: number) {
-    this.token = token;
+  constructor(transport: Transport, lease: Lease, renewedMillis: number, handle: WeakRef<Lock>) {
+    this.#handle = handle;
     this.#transport = transport;
     this.#lease = lease;
     this.#renewals = setInterval(() => this.#renew(), (1_000 * lease.seconds) / RENEWALS_PER_LEASE);
@@ -42,7 +81,6 @@ export class Lock {
     beforeEachTest(this.#lost.signal, () => this.isHeld);
   }
 
-  /** Aborts with a `LockLostError` if the lock is lost. Pass it to the work that the lock protects. */
   get lost(): AbortSignal {
     return this.#lost.signal;
   }
@@ -57,13 +95,11 @@ export class Lock {
     return this.#lease.guard;
   }
 
-  /** Lets the process exit while it holds the lock, which then ends with its lease. */
-  unref(): this {
+  unref(): void {
     this.#renewals.unref();
-    return this;
+    this.#handle = undefined;
   }
 
-  /** May be called again. If it fails, the lock ends with its lease, so it waits no longer than that. */
   release(): Promise<void> {
     return this.#release(this.#validUntilMillis - performance.now());
   }
@@ -81,6 +117,12 @@ export class Lock {
 
   async #renew(): Promise<void> {
     if (!this.isHeld) return;
+    if (this.#handle && !this.#handle.deref()) {
+      this.#handle = undefined;
+      process.emitWarning(
+        `the lock ${this.#lease.name} was never released, and stays held until the client is closed. Use withLock`,
+      );
+    }
     const sentMillis = performance.now();
     try {
       if (!(await this.#transport.track(this.#lease.renew()))) this.#lose("it has expired or was deleted");

@@ -18,7 +18,13 @@ export type Fields = { [Name in keyof typeof HEADER_OF_FIELD]?: string | undefin
   metadata?: Record<string, string> | undefined;
 };
 
-type BatchResult = Fields & { status: number; text?: string; base64?: string; problem?: Problem };
+type BatchResult = Fields & {
+  status: number;
+  text?: string;
+  base64?: string;
+  problem?: Problem;
+  unconfirmed?: boolean;
+};
 
 export function headersOf(fields: Fields): Record<string, string> {
   const headers: Record<string, string> = {};
@@ -105,7 +111,8 @@ export class Answer {
     const results = this.tryJson<BatchResult[]>();
     return (Array.isArray(results) ? results : []).map((result) => {
       const body = result.text === undefined ? Buffer.from(result.base64 ?? "", "base64") : Buffer.from(result.text);
-      return new Answer(this.url, result.status, headersOf(result), body, result.problem);
+      const headers = { ...headersOf(result), ...(result.unconfirmed && { "gramme-unconfirmed": "true" }) };
+      return new Answer(this.url, result.status, headers, body, result.problem);
     });
   }
 }

@@ -1,6 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { withQuery } from "../arguments.js";
-import { ConditionFailedError, isTransient, OutcomeUnknownError, RequestFailedError } from "../errors.js";
+import {
+  ConditionFailedError,
+  isCertificateRefusal,
+  isTransient,
+  OutcomeUnknownError,
+  RequestFailedError,
+} from "../errors.js";
 import { Answer } from "./answer.js";
 import { backoffMillis, type Call } from "./call.js";
 import { AttemptTimes } from "./clock.js";
@@ -9,7 +15,7 @@ import type { Nodes } from "./nodes.js";
 import type { Request } from "./request.js";
 
 /** A key in a strong bucket remembers all requests for 15 s. The rest is for delays and clock skew. */
-const RETRY_WINDOW_MILLIS = 10_000;
+export const RETRY_WINDOW_MILLIS = 10_000;
 /** The share of the timeout that one node gets. It leaves time for a third node if two do not answer. */
 const PATIENCE = 0.3;
 /** A second copy of a larger request would only slow the first one down. */
@@ -17,18 +23,28 @@ const MAX_HEDGED_BYTES = 64 << 10;
 const MAX_COPIES_IN_FLIGHT = 3;
 const MAX_NODE_TIMEOUT_MILLIS = 60_000;
 
+/** One HTTP request. */
+interface Copy extends Exchange {
+  url: string;
+  sentMillis: number;
+  isFirst: boolean;
+}
+
 /**
  * All attempts of one request. It asks each node once, and then backs off before the next round. Attempts of a write
  * share an idempotency key, and if any may have been applied, a failure is reported as an unknown outcome.
  */
 export class Attempts {
-  readonly #idempotencyKey = randomUUID();
+  readonly #idempotencyKey: string;
   readonly #isWrite: boolean;
   readonly #timeoutMillis: number;
   readonly #deadlineMillis: number;
   readonly #hedgeDelayMillis: number;
   /** By node: the oldest attempt, and its hedges. */
-  readonly #inFlight = new Map<string, Exchange & { sentMillis: number; isFirst: boolean }>();
+  readonly #inFlight = new Map<string, Copy>();
+  /** A dead connection looks like a slow node, so these copies are both replaced and awaited. */
+  readonly #overdue = new Set<Copy>();
+  readonly #untrusted = new Set<string>();
   readonly #askedInRound = new Set<string>();
   #times: AttemptTimes | undefined;
   #rounds = 0;
@@ -46,7 +62,8 @@ export class Attempts {
     private readonly request: Request,
     private readonly authorization: string,
   ) {
-    this.#isWrite = request.method !== "GET";
+    this.#idempotencyKey = request.idempotencyKey ?? randomUUID();
+    this.#isWrite = request.method !== "GET" && !request.onlyReads;
     const windowMillis = request.retryWindowMillis ?? (this.#isWrite ? RETRY_WINDOW_MILLIS : Infinity);
     this.#timeoutMillis = Math.min(call.timeoutMillis, windowMillis);
     this.#deadlineMillis = performance.now() + Math.min(call.leftMillis, windowMillis);
@@ -63,22 +80,38 @@ export class Attempts {
   async run(): Promise<Answer> {
     try {
       if (this.#leftMillis > 0) this.#send(this.#nextNode());
-      while (this.#inFlight.size > 0) {
-        const answer = await this.#nextAnswer();
-        this.#judgeNodes(answer);
-        this.#isResendStored ||= answer.isSuccess && !this.#inFlight.get(answer.url)?.isFirst;
-        this.#inFlight.delete(answer.url);
-        if (answer.isSuccess) this.#verdict = answer;
-        else this.#failed(answer);
-        if (this.#inFlight.size > 0 && (await this.#isDecisive(answer))) break;
-        if (this.#inFlight.size === 0 && !this.#verdict) await this.#retry();
+      while (this.#inFlight.size + this.#overdue.size > 0) {
+        const [copy, answer] = await this.#nextAnswer();
+        this.#record(copy, answer);
+        if (answer && this.#inFlight.size > 0 && (await this.#isDecisive(answer))) break;
+        if (this.#inFlight.size > 0) continue;
+        if (this.#verdict?.isSuccess) break;
+        // After a refusal, the ends of the overdue copies tell whether they were sent.
+        if (this.#verdict) for (const { cancel } of this.#overdue) cancel();
+        else await this.#retry();
       }
       if (!this.#verdict?.isSuccess) throw await this.#error();
       this.#remind(this.#verdict.url);
       return this.#verdict;
     } finally {
-      for (const exchange of this.#inFlight.values()) exchange.cancel();
+      for (const exchange of [...this.#inFlight.values(), ...this.#overdue]) exchange.cancel();
     }
+  }
+
+  /** @param answer undefined if the copy has become overdue */
+  #record(copy: Copy, answer: Answer | undefined): void {
+    if (!this.#overdue.delete(copy)) {
+      this.#judgeNodes(answer ?? Answer.none(copy.url, true, ""));
+      this.#inFlight.delete(copy.url);
+    }
+    if (!answer) this.#overdue.add(copy);
+    else if (answer.isSuccess) this.#verdict = answer;
+    else this.#failed(answer);
+    this.#isResendStored ||= answer?.isSuccess === true && !copy.isFirst;
+  }
+
+  get #mayStillAct(): boolean {
+    return this.#mayHaveActed || this.#inFlight.size + this.#overdue.size > 0;
   }
 
   get #leftMillis(): number {
@@ -96,11 +129,27 @@ export class Attempts {
   #send(url: string | undefined): void {
     if (url === undefined) return;
     this.call.throwIfAborted();
-    const patienceMillis = Math.min(this.#leftMillis, PATIENCE * this.#timeoutMillis + (this.request.holdMillis ?? 0));
-    const { answer, cancel } = this.nodes.send(url, this.#copy(patienceMillis), this.authorization, patienceMillis);
+    const leftMillis = this.#leftMillis;
+    // The only node gets all remaining time once it has run out of its share.
+    const needsMore =
+      this.#last.problem.type === "urn:gramme:problem:timeout" && this.nodes.order(this.request).length === 1;
+    const patienceMillis = Math.min(
+      leftMillis,
+      (needsMore ? 1 : PATIENCE) * this.#timeoutMillis + (this.request.holdMillis ?? 0),
+    );
+    const { answer, timely, cancel } = this.nodes.send(
+      url,
+      this.#copy(patienceMillis),
+      this.authorization,
+      patienceMillis,
+      leftMillis,
+    );
+    const result = this.request.operation ? answer.then(onlyResult) : answer;
     this.#askedInRound.add(url);
     this.#inFlight.set(url, {
-      answer: this.request.operation ? answer.then(onlyResult) : answer,
+      url,
+      answer: result,
+      timely: timely.then((inTime) => inTime && result),
       cancel,
       sentMillis: performance.now(),
       isFirst: this.#copies++ === 0,
@@ -112,7 +161,7 @@ export class Attempts {
    * been stored elsewhere, the winner gets one, so that the hedge is recognised whenever it turns up.
    */
   #remind(winner: string): void {
-    if (!this.#times || this.#isResendStored || (this.#inFlight.size === 0 && !this.#mayHaveActed)) return;
+    if (!this.#times || this.#isResendStored || !this.#mayStillAct) return;
     const patienceMillis = PATIENCE * this.#timeoutMillis;
     this.nodes.send(winner, this.#copy(patienceMillis), this.authorization, patienceMillis);
   }
@@ -133,12 +182,21 @@ export class Attempts {
     return { method, path, headers, body: this.request.body };
   }
 
-  async #nextAnswer(): Promise<Answer> {
+  #firstAnswer(): Promise<readonly [Copy, Answer | undefined]> {
+    return Promise.race([
+      ...Array.from(this.#overdue, async (copy) => [copy, await copy.answer] as const),
+      ...Array.from(this.#inFlight.values(), async (copy) => [copy, await copy.timely] as const),
+    ]);
+  }
+
+  async #nextAnswer(): Promise<readonly [Copy, Answer | undefined]> {
     for (let waitMillis = this.#hedgeDelayMillis + 1; ; waitMillis *= 2) {
       const mayHedge =
-        this.#inFlight.size < MAX_COPIES_IN_FLIGHT && !this.#verdict && (this.#times || !this.request.hedge?.dated);
-      const first = Promise.race(Array.from(this.#inFlight.values(), ({ answer }) => answer));
-      const answer = await this.call.race(first, mayHedge ? waitMillis : Infinity);
+        this.#inFlight.size > 0 &&
+        this.#inFlight.size < MAX_COPIES_IN_FLIGHT &&
+        !this.#verdict &&
+        (this.#times || !this.request.hedge?.dated);
+      const answer = await this.call.race(this.#firstAnswer(), mayHedge ? waitMillis : Infinity);
       if (answer) return answer;
       if (this.#times && this.#times.untilHedgeMillis > 0) continue;
       const url = this.#nextNode();
@@ -180,6 +238,9 @@ export class Attempts {
       this.#last = Answer.none(answer.url, false, answer.description);
     } else if (!isTransient(answer.status)) {
       this.#verdict ??= answer;
+    } else if (isCertificateRefusal(answer.cause)) {
+      this.#untrusted.add(answer.url);
+      if (this.nodes.order(this.request).every((url) => this.#untrusted.has(url))) this.#verdict ??= answer;
     } else if (answer.status !== 0 || this.#last.status === 0) {
       // A node's own explanation says more than another's silence.
       this.#last = answer;
@@ -188,7 +249,7 @@ export class Attempts {
 
   async #retry(): Promise<void> {
     // No copy is left that could act late, so the write can start over without deadlines.
-    if (!this.#mayHaveActed) this.#times = undefined;
+    if (!this.#mayStillAct) this.#times = undefined;
     let pauseMillis = this.#times
       ? Math.max(0, this.#times.untilHedgeMillis) + backoffMillis(this.#rounds++) / 8 + 1
       : 0;
@@ -198,7 +259,7 @@ export class Attempts {
       this.#retryAfterMillis = 0;
     }
     if (!this.#hasTime(pauseMillis)) return;
-    if (pauseMillis > 0) await this.call.pause(pauseMillis);
+    if (pauseMillis > 0 && (await this.call.race(this.#firstAnswer(), pauseMillis))) return;
     // The process may have been paused beyond the retry window.
     if (this.#hasTime()) this.#send(this.#nextNode() ?? this.nodes.order(this.request)[0]);
   }

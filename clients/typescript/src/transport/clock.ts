@@ -1,3 +1,6 @@
+// Fake timers in an application's tests replace the global one, which would shift the dates of later writes.
+import { performance } from "node:perf_hooks";
+
 const PERIOD_MILLIS = 2_000;
 /** Clocks drift apart by a few milliseconds in this time. */
 const VALID_MILLIS = 60_000;

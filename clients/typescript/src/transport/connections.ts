@@ -1,8 +1,10 @@
 import http from "node:http";
 import https from "node:https";
 import { type ConnectionOptions, createSecureContext } from "node:tls";
+import { isCertificateRefusal } from "../errors.js";
 import { Answer } from "./answer.js";
 import { after } from "./call.js";
+import { Pool } from "./pool.js";
 
 export interface HttpRequest {
   method: string;
@@ -15,29 +17,35 @@ export interface HttpRequest {
 export interface Exchange {
   /** Never rejects. */
   answer: Promise<Answer>;
+  /** Resolves as `answer` does, or with undefined if the request's patience ends first. */
+  timely: Promise<Answer | undefined>;
   cancel(): void;
 }
 
-/** A node closes idle connections after 75 s, and many load balancers after 60 s. */
-const IDLE_MILLIS = 30_000;
+/** Discovered nodes come and go. */
+const MAX_POOLS = 256;
 /** A node's default limit. It closes the connection of a larger value, which would hide its reason from a sender. */
 const MAX_UNANNOUNCED_BYTES = 1 << 20;
+/** How long a cancelled read may go on connecting. */
+const HANDSHAKE_MILLIS = 1_000;
 const MAX_HEADER_BYTES = 1 << 20;
 
 /** Sends single HTTP requests. `fetch` won't do: it takes no CA, and resolves the keys `.` and `..` in a path. */
 export class Connections {
-  readonly #plain = new http.Agent({ keepAlive: true, timeout: IDLE_MILLIS });
-  readonly #secure: https.Agent;
+  readonly #pools = new Map<string, Pool>();
+  readonly #tls: ConnectionOptions;
 
   constructor(tls: ConnectionOptions) {
     const context = Object.keys(tls).length > 0 && { secureContext: createSecureContext(tls) };
-    this.#secure = new https.Agent({ ...context, ...tls, keepAlive: true, timeout: IDLE_MILLIS });
+    this.#tls = { ...context, ...tls };
   }
 
-  /** @param patienceMillis for everything from the lookup of the host to the last byte of the response */
-  send(url: string, request: HttpRequest, patienceMillis: number): Exchange {
-    const outgoing = this.#open(new URL(url), request);
+  /** @param limitMillis for everything from the lookup of the host to the last byte of the response */
+  send(url: string, request: HttpRequest, patienceMillis: number, limitMillis = patienceMillis): Exchange {
+    const pool = this.#poolOf(url);
+    const outgoing = this.#open(new URL(url), request, pool);
     let isConnected = false;
+    let isGivenUp = false;
     outgoing.once("socket", (socket) => {
       if (!socket.connecting && !socket.destroyed) isConnected = true;
       else
@@ -45,13 +53,25 @@ export class Connections {
           isConnected = true;
         });
     });
+    const cancel = () => {
+      isGivenUp = true;
+      // Otherwise, a node whose handshake takes longer than a hedge would never get a connection.
+      if (request.method === "GET" && !isConnected) setTimeout(() => outgoing.destroy(), HANDSHAKE_MILLIS).unref();
+      else outgoing.destroy();
+    };
+    const suspect = () => pool.suspect(outgoing.socket?.remoteAddress, patienceMillis / 2);
     const answer = new Promise<Answer>((resolve) => {
       const fail = (error: Error) => {
         cancelTimer();
-        resolve(Answer.none(url, isConnected, describe(url, error), error));
+        if (isConnected && !isGivenUp) pool.suspect(outgoing.socket?.remoteAddress, 0);
+        resolve(Answer.none(url, isConnected && !isCertificateRefusal(error), describe(url, error), error));
         outgoing.destroy();
       };
-      const cancelTimer = after(patienceMillis, () => fail(new Error("no complete response in time")));
+      const cancelTimer = after(limitMillis, () => {
+        suspect();
+        isGivenUp = true;
+        fail(new Error("no complete response in time"));
+      });
       outgoing.on("error", fail).once("response", (response) => {
         const chunks: Buffer[] = [];
         response.on("error", fail).on("data", (chunk) => chunks.push(chunk));
@@ -60,14 +80,32 @@ export class Connections {
           resolve(
             new Answer(url, response.statusCode ?? 0, response.headers as Answer["headers"], Buffer.concat(chunks)),
           );
-          if (!outgoing.writableEnded) outgoing.destroy();
+          if (!outgoing.writableEnded) cancel();
         });
       });
     });
-    return { answer, cancel: () => outgoing.destroy() };
+    if (patienceMillis >= limitMillis) return { answer, timely: answer, cancel };
+    const timely = new Promise<Answer | undefined>((resolve) => {
+      const cancelTimer = after(patienceMillis, () => {
+        suspect();
+        resolve(undefined);
+      });
+      void answer.then(resolve).then(cancelTimer);
+    });
+    return { answer, timely, cancel };
   }
 
-  #open(url: URL, { method, path, headers, body }: HttpRequest): http.ClientRequest {
+  #poolOf(url: string): Pool {
+    let pool = this.#pools.get(url);
+    if (pool) return pool;
+    if (this.#pools.size >= MAX_POOLS)
+      for (const [other, { isEmpty }] of this.#pools) if (isEmpty) this.#pools.delete(other);
+    pool = new Pool(url.startsWith("https:") ? this.#tls : undefined);
+    this.#pools.set(url, pool);
+    return pool;
+  }
+
+  #open(url: URL, { method, path, headers, body }: HttpRequest, { agent }: Pool): http.ClientRequest {
     const prefix = url.pathname.replace(/\/$/, "");
     const isSecure = url.protocol === "https:";
     const asksFirst = body !== undefined && body.length > MAX_UNANNOUNCED_BYTES;
@@ -76,15 +114,14 @@ export class Connections {
       // A link that came through a proxy already begins with the proxy's own path, which another node may lack.
       path: prefix + path.replace(/^.*?(?=\/v1\/(kv|deletes)\/)/, ""),
       headers: { ...headers, ...(asksFirst && { expect: "100-continue", "content-length": body.length }) },
-      agent: isSecure ? this.#secure : this.#plain,
+      agent,
       maxHeaderSize: MAX_HEADER_BYTES,
     });
     return asksFirst ? outgoing.once("continue", () => outgoing.end(body)) : outgoing.end(body);
   }
 
   close(): void {
-    this.#plain.destroy();
-    this.#secure.destroy();
+    for (const { agent } of this.#pools.values()) agent.destroy();
   }
 }
 

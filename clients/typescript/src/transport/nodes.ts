@@ -42,11 +42,17 @@ export class Nodes {
     return [...all].sort((a, b) => rank(a) - rank(b));
   }
 
-  send(url: string, request: HttpRequest, authorization: string, patienceMillis: number): Exchange {
+  send(
+    url: string,
+    request: HttpRequest,
+    authorization: string,
+    patienceMillis: number,
+    limitMillis?: number,
+  ): Exchange {
     this.health.asked(url);
     const headers = { ...request.headers, "gramme-ring": "?", ...(authorization && { authorization }) };
-    const { answer, cancel } = this.connections.send(url, { ...request, headers }, patienceMillis);
-    return { answer: answer.then((received) => this.#learnFrom(received, authorization)), cancel };
+    const exchange = this.connections.send(url, { ...request, headers }, patienceMillis, limitMillis);
+    return { ...exchange, answer: exchange.answer.then((received) => this.#learnFrom(received, authorization)) };
   }
 
   #learnFrom(answer: Answer, authorization: string): Answer {

@@ -9,6 +9,10 @@ export interface Request extends HttpRequest {
    * `dated` if a late one could undo another write.
    */
   hedge?: { kind: string; dated: boolean; leastDelayMillis?: number } | undefined;
+  /** Marks a POST that writes nothing. */
+  onlyReads?: boolean;
+  /** Only for a write that was first sent in a batch. */
+  idempotencyKey?: string | undefined;
   /** Sent as a batch of one, in place of the body. */
   operation?: object;
   /** Whether the node takes the parameter `timeout`. */

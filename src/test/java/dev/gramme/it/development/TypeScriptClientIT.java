@@ -12,6 +12,7 @@ import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.testing.Prerequisites;
+import dev.gramme.testing.network.NetworkCases;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,8 +23,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,6 +70,14 @@ class TypeScriptClientIT {
     @Test
     void the_client_passes_its_linter_and_its_tests() throws Exception {
         assertThat(run(client, "npm run lint && npm test --ignore-scripts")).contains("twenty contenders");
+    }
+
+    @TestFactory
+    List<DynamicTest> the_client_survives_a_faulty_network() throws Exception {
+        return NetworkCases.run(
+                NetworkCases.program(
+                        () -> new ProcessBuilder("node", "dist/test/network.js").directory(client.toFile())),
+                directory);
     }
 
     @Test
