@@ -79,6 +79,7 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("paging", "index"));
         rules.add(stateMachineUses("query", "paging", "index", "table"));
         rules.add(stateMachineUses("changes", "outbox"));
+        rules.add(usesOnly("protocol.migration", List.of("model")));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));
         rules.add(stateMachineUses("strong", "coordinator", "replica", "compat"));
         rules.add(hasNoDependency("protocol.controlplane..", "protocol.dataplane.."));

@@ -144,8 +144,8 @@ class StreamOperations implements Operations {
 
     private static ObjectNode summary(Table table, ChangeStream stream) {
         return Replies.object()
-                .put("StreamArn", StreamSettings.arn(table, stream))
-                .put("StreamLabel", StreamSettings.label(stream))
+                .put("StreamArn", table.streamArn(stream))
+                .put("StreamLabel", stream.label())
                 .put("TableName", table.name());
     }
 

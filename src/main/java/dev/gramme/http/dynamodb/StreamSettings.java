@@ -6,20 +6,10 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.protocol.query.StoredTable;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
-import java.util.Locale;
 
-/**
- * Handles a table's StreamSpecification for CreateTable and UpdateTable, and derives the label and the ARN by which
- * clients name a stream.
- */
+/** Handles a table's StreamSpecification for CreateTable and UpdateTable. */
 final class StreamSettings {
     static final String VIEW = "StreamViewType";
-
-    private static final DateTimeFormatter LABEL = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
 
     private StreamSettings() {}
 
@@ -57,19 +47,11 @@ final class StreamSettings {
         set(view, definition);
     }
 
-    static String label(ChangeStream stream) {
-        return LABEL.format(Instant.ofEpochMilli(stream.beganMillis()));
-    }
-
-    static String arn(Table table, ChangeStream stream) {
-        return table.definition().path(Table.DESCRIPTION).path("TableArn").asText() + "/stream/" + label(stream);
-    }
-
     static ObjectNode show(StoredTable stored, ObjectNode description) {
         return stored.bucket().latestStream() instanceof ChangeStream stream
                 ? description
-                        .put("LatestStreamLabel", label(stream))
-                        .put("LatestStreamArn", arn(stored.table(), stream))
+                        .put("LatestStreamLabel", stream.label())
+                        .put("LatestStreamArn", stored.table().streamArn(stream))
                 : description;
     }
 }

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  */
 record TableStream(String bucket, Table table, ChangeStream stream, boolean hasEnded) {
     String label() {
-        return StreamSettings.label(stream);
+        return stream.label();
     }
 
     Shard shard(int number) {

@@ -154,10 +154,7 @@ class Tables {
     /** Returns a table's current or ended stream by the label in its ARN; null if this node knows none. */
     @Nullable
     TableStream stream(String name, String label) {
-        return streams(
-                        TableBuckets.prefix(name),
-                        stream -> StreamSettings.label(stream).equals(label))
-                .stream()
+        return streams(TableBuckets.prefix(name), stream -> stream.label().equals(label)).stream()
                 .filter(stream -> stream.table().name().equals(name))
                 .findFirst()
                 .orElse(null);

@@ -1,6 +1,9 @@
 package dev.gramme.model.bucket;
 
 import dev.gramme.model.version.HybridLogicalClock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,14 @@ public record ChangeStream(boolean isHistory, int shards, long id) {
 
     public long beganMillis() {
         return HybridLogicalClock.millis(id);
+    }
+
+    /** Returns the name by which DynamoDB's API tells this stream from the table's earlier ones. */
+    public String label() {
+        return String.format(
+                Locale.ROOT,
+                "%tFT%<tT.%<tL",
+                Instant.ofEpochMilli(beganMillis()).atZone(ZoneOffset.UTC));
     }
 
     /** Whether both have the same definition, whenever they began. */

@@ -84,6 +84,10 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
         return streamView().isEmpty() ? null : new ChangeStream(true, shards, 0);
     }
 
+    public String streamArn(ChangeStream stream) {
+        return definition.path(DESCRIPTION).path("TableArn").asText() + "/stream/" + stream.label();
+    }
+
     /** Returns as much of the definition as the readers of the table's stream need. */
     public String definitionForStream() {
         ObjectNode kept = definition.deepCopy().retain(DESCRIPTION);

@@ -1,0 +1,62 @@
+package dev.gramme.protocol.migration;
+
+import dev.gramme.model.table.Item;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * How far a {@link LiveCopy} has got. Times are milliseconds since the epoch.
+ *
+ * @param stream the ARN of the source's stream
+ * @param listedMillis when the shards were last listed. Any shard that is unknown is younger
+ * @param hasStreamEnded whether the stream is disabled, and all its records are applied
+ * @param shards by their ids
+ * @param segments the last key of each unfinished segment of the Scan; {@link Item#EMPTY} at its beginning
+ * @param scanned how many items the Scan has copied
+ * @param records how many records of the stream are applied
+ */
+public record CopyPosition(
+        String stream,
+        long listedMillis,
+        boolean hasStreamEnded,
+        SortedMap<String, InShard> shards,
+        SortedMap<Integer, Item> segments,
+        long scanned,
+        long records) {
+    public static final int SEGMENTS = 8;
+
+    /** An hour less than a stream keeps its records, to allow for the clocks. */
+    static final long KEPT_MILLIS = TimeUnit.HOURS.toMillis(23);
+
+    /**
+     * @param sequence of the last record that is applied; empty for none
+     * @param recordMillis the time of that record
+     * @param readUntilMillis the shard's earlier changes are applied, or older than the Scan
+     */
+    public record InShard(String sequence, long recordMillis, long readUntilMillis, boolean hasEnded) {
+        static InShard beginning(long readUntilMillis) {
+            return new InShard("", 0, readUntilMillis, false);
+        }
+    }
+
+    /** The stream must be enabled by now. */
+    public static CopyPosition first(String stream, long nowMillis) {
+        SortedMap<Integer, Item> segments = new TreeMap<>();
+        IntStream.range(0, SEGMENTS).forEach(segment -> segments.put(segment, Item.EMPTY));
+        return new CopyPosition(stream, nowMillis, false, new TreeMap<>(), segments, 0, 0);
+    }
+
+    public boolean isFinished() {
+        return hasStreamEnded && segments.isEmpty();
+    }
+
+    boolean mayHaveMissedRecords(long nowMillis) {
+        long oldest = shards.values().stream()
+                .filter(shard -> !shard.hasEnded)
+                .mapToLong(InShard::readUntilMillis)
+                .reduce(listedMillis, Math::min);
+        return nowMillis - oldest > KEPT_MILLIS;
+    }
+}

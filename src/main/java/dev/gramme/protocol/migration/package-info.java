@@ -1,0 +1,15 @@
+/**
+ * The decisions of {@code gramme import --follow}, which copies a DynamoDB table while it is being written.
+ *
+ * <p>The source's stream is used only for its keys. {@link LiveCopy} reads each changed item again, consistently, and
+ * writes what it finds. Every change is followed by such a read, and no two copies of one item overlap, so the last
+ * copy is the current one. The order of the shards therefore does not matter, and neither does repeating a round.
+ *
+ * <p>A stream drops its records after 24 hours, and a shard that nobody has seen vanishes without an error.
+ * {@link CopyPosition} therefore tracks the time of the oldest change that may be unread, and the copy stops before
+ * that change can expire.
+ */
+@NullMarked
+package dev.gramme.protocol.migration;
+
+import org.jspecify.annotations.NullMarked;
