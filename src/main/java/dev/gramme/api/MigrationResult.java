@@ -3,8 +3,9 @@ package dev.gramme.api;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 
 /**
- * The result of importing or verifying an export of DynamoDB.
+ * The result of importing or verifying an export of DynamoDB, or a live table.
  *
+ * @param export its ARN, or that of the live table's stream
  * @param asOf the moment whose state the export gives
  * @param missing with {@code --verify}, the items of the export that the table lacks
  * @param different likewise, those that have other attributes

@@ -1,8 +1,12 @@
 package dev.gramme.cli;
 
 import dev.gramme.api.KeyName;
+import dev.gramme.model.table.Table;
+import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.table.NamedBucket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,7 +18,7 @@ import picocli.CommandLine.Parameters;
 public final class KeyArguments {
     public static final String SORT_HELP = "Sort key of a record under KEY. The bucket must have records enabled.";
 
-    @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
+    @Parameters(index = "0", paramLabel = "BUCKET", description = TableFlag.NAME_HELP)
     public String bucket = "";
 
     @Parameters(
@@ -29,13 +33,32 @@ public final class KeyArguments {
     @Mixin
     public SortAsFlag sortAs = new SortAsFlag();
 
+    @Mixin
+    public TableFlag tableFlag = new TableFlag();
+
+    public NamedBucket forReading(RestClient nodes, Duration patience) {
+        // A usage error comes before any request.
+        sortKey();
+        return tableFlag.forReading(bucket, nodes, patience);
+    }
+
+    public NamedBucket forWriting(RestClient nodes, Duration patience) {
+        sortKey();
+        return tableFlag.forWriting(bucket, nodes, patience);
+    }
+
     /**
      * Returns the percent-encoded path {@code /v1/PLACE/BUCKET/KEY}, followed by {@code /SORT} for a record.
      *
      * @param place the resource, such as {@code kv} or {@code explain}
      */
-    public String path(String place) {
-        return RestPaths.path(place, bucket, utf8(key), utf8(sortKey()));
+    public String path(String place, NamedBucket in) {
+        if (in.table() instanceof Table table && (sort == null) != (table.key().range() == null)) {
+            throw sortAs.usageError("The " + in.text()
+                    + (sort == null ? " has a sort key. Give it with --sort." : " has no sort key. Leave out --sort."));
+        }
+        return RestPaths.path(
+                place, in.bucket(), in.key(key).array(), in.sortKey(sortKey()).array());
     }
 
     public KeyName name() {

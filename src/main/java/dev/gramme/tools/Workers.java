@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 
 /**
  * The thread pools of the long-running commands, such as {@code backup} and {@code import}. Several threads run the
@@ -33,10 +34,20 @@ public final class Workers {
      */
     public static <T> void forEach(Collection<T> files, String what, FileTask<T> task)
             throws IOException, InterruptedException {
+        ProgressLine line = new ProgressLine();
+        try {
+            forEach(files, task, done -> line.show(done + " of " + files.size() + " " + what));
+        } finally {
+            line.clear();
+        }
+    }
+
+    /** @param show receives the number of finished tasks, a few times a second */
+    public static <T> void forEach(Collection<T> files, FileTask<T> task, LongConsumer show)
+            throws IOException, InterruptedException {
         Queue<T> waiting = new ConcurrentLinkedQueue<>(files);
         Queue<IOException> failures = new ConcurrentLinkedQueue<>();
         LongAdder done = new LongAdder();
-        ProgressLine line = new ProgressLine();
         Runnable work = () -> {
             for (T file = waiting.poll(); file != null && failures.isEmpty(); file = waiting.poll()) {
                 try {
@@ -49,8 +60,7 @@ public final class Workers {
                 }
             }
         };
-        run(FILES_AT_ONCE, Thread.ofVirtual(), work, () -> line.show(done + " of " + files.size() + " " + what));
-        line.clear();
+        run(FILES_AT_ONCE, Thread.ofVirtual(), work, () -> show.accept(done.sum()));
         if (!failures.isEmpty()) {
             throw failures.remove();
         }

@@ -127,6 +127,10 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private Reply route(Asked request) {
+        if (request.uri().equals("/console/dynamodb")) {
+            // Commands ask whether a name is that of a table.
+            return Reply.of(400, "");
+        }
         if (takesPutsAsBatches
                 && request.method().equals("PUT")
                 && request.uri().startsWith("/v1/kv/")) {

@@ -5,7 +5,9 @@ import dev.gramme.api.BucketChange;
 import dev.gramme.api.Json;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
+import dev.gramme.cli.TableFlag;
 import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,6 +17,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -33,7 +36,7 @@ public final class SetBucketCommand extends ClientCommand {
     /** The ways in which other stores name all elements of an array. */
     private static final Pattern OTHER_WILDCARD = Pattern.compile("(/\\*|\\[\\*?])([/,]|$)");
 
-    @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
+    @Parameters(index = "0", paramLabel = "BUCKET", description = TableFlag.NAME_HELP)
     private String bucket = "";
 
     @Option(
@@ -109,8 +112,14 @@ public final class SetBucketCommand extends ClientCommand {
             description = "Number of shards of a new stream, from 1 to 64 (default: 1).")
     private @Nullable Integer shards;
 
+    @Mixin
+    private TableFlag tableFlag = new TableFlag();
+
     @Override
     public Integer call() {
+        bucket = tableFlag
+                .forWriting(bucket, restClient, RestClient.DEFAULT_PATIENCE)
+                .bucket();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put(BucketProperty.POLICY.name(), conflictPolicy);
         fields.put(BucketProperty.RESOLVE.name(), resolve);

@@ -16,6 +16,7 @@ import dev.gramme.tools.location.Address;
 import dev.gramme.tools.rest.BucketProbe;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.table.NamedBucket;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.function.DoubleConsumer;
@@ -48,9 +49,6 @@ import picocli.CommandLine.Parameters;
             "4:the export failed; no file was written"
         })
 public final class ExportCommand extends ClientCommand {
-    /** The names of tables can be longer. */
-    private static final int MAX_BUCKET_CHARACTERS = 64;
-
     @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket or table.")
     private String bucket = "";
 
@@ -115,7 +113,7 @@ public final class ExportCommand extends ClientCommand {
 
     private int export() throws IOException, InterruptedException {
         try (ExportFile out = ExportFile.open(file, archiveFlags.locations())) {
-            if (!isTable && bucket.length() <= MAX_BUCKET_CHARACTERS) {
+            if (!isTable && bucket.length() <= NamedBucket.MAX_BUCKET_CHARACTERS) {
                 ExportedProperties properties = properties();
                 ExportLines lines = new ExportLines(bucket, properties, null, out);
                 // Buckets are not created, so one without values and properties is the same as none.
@@ -123,7 +121,7 @@ public final class ExportCommand extends ClientCommand {
                     return complete("bucket", lines, out);
                 }
             }
-            ImportTarget.Found found = table();
+            NamedBucket found = table();
             if (found == null) {
                 System.err.println("gramme: found no " + (isTable ? "" : "values in a bucket " + bucket + ", and no ")
                         + "table " + bucket + (saved == null ? "" : " in the backup") + ". Nothing was exported");
@@ -146,18 +144,18 @@ public final class ExportCommand extends ClientCommand {
                 .orElseGet(ExportedProperties::none);
     }
 
-    private ImportTarget.@Nullable Found table() {
+    private @Nullable NamedBucket table() {
         if (saved != null) {
             return saved.buckets().stream()
                     .filter(each -> each.table() != null && each.bucket().startsWith(TableBuckets.prefix(bucket)))
                     .max(Comparator.comparing(Bucket::bucket))
-                    .map(each -> new ImportTarget.Found(
-                            each.bucket(), Table.parse(each.bucket(), String.valueOf(each.table()))))
+                    .map(each ->
+                            new NamedBucket(each.bucket(), Table.parse(each.bucket(), String.valueOf(each.table()))))
                     .filter(found -> found.table() != null)
                     .orElse(null);
         }
         try {
-            return ImportTarget.table(bucket, restClient);
+            return NamedBucket.ofTable(bucket, restClient);
         } catch (RestClient.RequestFailedException e) {
             if (isTable) {
                 throw e;

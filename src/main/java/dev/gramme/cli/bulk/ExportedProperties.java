@@ -18,7 +18,6 @@ import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The non-default properties of a bucket, such as its conflict policy, on their way from an export to an import.
@@ -43,10 +42,7 @@ record ExportedProperties(ObjectNode json) {
     }
 
     static ExportedProperties of(Bucket bucket) {
-        BucketProperties defaults = BucketProperties.builder(bucket.bucket()).build();
-        Map<String, Object> fields = bucket.chosenFields();
-        BucketProperty.ALL.forEach(property -> property.toJson(defaults).forEach(fields::remove));
-        return new ExportedProperties(((ObjectNode) Json.tree(fields)).retain(NAMES));
+        return new ExportedProperties(((ObjectNode) Json.tree(BucketProbe.withoutDefaults(bucket))).retain(NAMES));
     }
 
     /** Returns the properties in the first line of an input; none if it is not an export. */

@@ -1,7 +1,6 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.ImportResult;
-import dev.gramme.api.MigrationResult;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.LocationFlags;
@@ -24,6 +23,7 @@ import dev.gramme.tools.input.Text;
 import dev.gramme.tools.input.WrongEncodingException;
 import dev.gramme.tools.location.Address;
 import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.table.NamedBucket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +31,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,17 +40,18 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code gramme import}: sets up an {@link Import} from the flags, and reports its result. The folder of a whole
- * DynamoDB export takes another path, through {@link MigrationFlags}.
+ * DynamoDB export and a live table take another path, through {@link MigrationFlags}.
  *
  * <p>A file is read twice: first to count and check its entries, and then to write them. A stream can be read only
  * once, so its import has no progress bar and can't be resumed.
  */
 @Command(
         name = "import",
-        customSynopsis = "gramme import (--bucket=BUCKET | --table=TABLE) [OPTIONS] FILE",
+        customSynopsis =
+                "gramme import (--bucket=BUCKET | --table=TABLE) [OPTIONS] FILE%n       gramme import --table=TABLE --follow=SOURCE [OPTIONS]",
         sortOptions = false,
         description = {
-            "Import records from a file or from standard input.",
+            "Import records from a file, from standard input, or from a live DynamoDB table.",
             "The input has one key per line, a table of keys and values, or JSON objects with a key and a value. Each"
                     + " record replaces the value of its key; equal values are left alone. If several records have the"
                     + " same key, the last one wins.",
@@ -79,6 +79,7 @@ public final class ImportCommand extends ClientCommand {
 
     @Parameters(
             index = "0",
+            arity = "0..1",
             paramLabel = "FILE",
             description = "File or s3:// URL to import, or '-' for standard input.")
     private Address file = new Address("");
@@ -166,28 +167,29 @@ public final class ImportCommand extends ClientCommand {
                 "--concurrency must be from 1 to " + MAX_CONCURRENCY + ", and --give-up at least 0");
         String conflict = formatFlags.conflict(importTarget.isTable());
         require(conflict == null, String.valueOf(conflict));
+        boolean follows = migration.follows();
+        require(
+                follows == file.text().isEmpty(),
+                follows ? "Give FILE or --follow, not both." : "Missing required parameter: 'FILE'");
+        require(!(follows && restart), "--follow takes no --restart. To start over, delete the table");
         // Not null only for the folder of a whole DynamoDB export.
-        Address export = importTarget.isTable() ? MigrationFlags.exportAt(file, locations) : null;
-        require(export != null || !migration.verifies(), "--verify needs --table and the folder of a whole export");
+        Address export = importTarget.isTable() && !follows ? MigrationFlags.exportAt(file, locations) : null;
+        conflict = migration.conflict(importTarget.isTable(), export != null);
+        require(conflict == null, String.valueOf(conflict));
+        boolean isFile = export == null && !follows;
         require(
-                !migration.creates() || (importTarget.isTable() && !migration.verifies()),
-                "--create-from needs --table, and can't be combined with --verify");
-        require(
-                export == null || !(skipBadRows || keepSiblings || progressFile != null),
-                "a whole export is imported exactly, so it takes none of --skip-bad-rows, --progress-file and --keep-siblings");
+                isFile || !(skipBadRows || keepSiblings || progressFile != null),
+                "a whole table is imported exactly, so it takes none of --skip-bad-rows, --progress-file and --keep-siblings");
         Duration giveUp = Duration.ofSeconds(giveUpSeconds);
-        if (migration.creates() && ImportTarget.table(importTarget.tableName(), restClient) == null) {
+        if (importTarget.isTable()) {
             migration.create(importTarget.tableName(), restClient, giveUp);
         }
-        ImportTarget.Found found = importTarget.find(restClient);
+        NamedBucket found = importTarget.find(restClient);
         bucket = found.bucket();
         table = found.table();
-        if (export == null) {
-            return importFile();
-        }
-        MigrationResult result =
-                migration.run(export, locations, Objects.requireNonNull(table), bucket, restClient, giveUp, restart);
-        return migration.report(result, output);
+        return isFile
+                ? importFile()
+                : migration.report(migration.run(export, locations, found, restClient, giveUp, restart), output);
     }
 
     private int importFile() throws IOException, InterruptedException {

@@ -11,6 +11,7 @@ import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RingMembers;
+import dev.gramme.tools.table.NamedBucket;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -53,7 +54,10 @@ public final class RepairCommand extends ClientCommand {
     @Option(names = "--now", description = "Compare and repair everything now.")
     private boolean now;
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", description = "With --now: repair only keys of this bucket.")
+    @Option(
+            names = "--bucket",
+            paramLabel = "BUCKET",
+            description = "With --now: repair only keys of this bucket or table.")
     private @Nullable String bucket;
 
     @Option(
@@ -88,6 +92,10 @@ public final class RepairCommand extends ClientCommand {
     @Override
     public Integer call() throws InterruptedException {
         require(bucket == null || now, "--bucket requires --now");
+        if (bucket != null) {
+            bucket = NamedBucket.of(bucket, restClient, RestClient.DEFAULT_PATIENCE)
+                    .bucket();
+        }
         if (nodeAlone) {
             nodes.add(new Node("the node", restClient));
         } else {

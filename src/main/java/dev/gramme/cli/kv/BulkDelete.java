@@ -11,6 +11,7 @@ import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.table.NamedBucket;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.http.HttpRequest;
@@ -32,33 +33,38 @@ final class BulkDelete {
     private final RestClient restClient;
     private final Output output;
     private final WriteCommand write;
+    private final NamedBucket named;
     private final String bucket;
     private final boolean isConfirmed;
 
-    BulkDelete(RestClient restClient, Output output, WriteCommand write, String bucket, boolean isConfirmed) {
+    BulkDelete(RestClient restClient, Output output, WriteCommand write, NamedBucket named, boolean isConfirmed) {
         this.restClient = restClient;
         this.output = output;
         this.write = write;
-        this.bucket = bucket;
+        this.named = named;
+        this.bucket = named.bucket();
         this.isConfirmed = isConfirmed;
     }
 
     /** @param prefix null for the whole bucket */
     int deleteKeys(@Nullable String prefix) throws IOException, InterruptedException {
         String path = "/v1/kv/" + RestPaths.encodeBucket(bucket)
-                + (prefix == null ? "?all=true" : "?prefix=" + RestPaths.encode(prefix));
-        return run(path, "keys of " + bucket + beginningWith(prefix));
+                + (prefix == null
+                        ? "?all=true"
+                        : "?prefix="
+                                + RestPaths.encode(named.prefix(prefix, false).array()));
+        return run(path, "keys of " + named.text() + beginningWith(prefix));
     }
 
     /** Without bounds and without a prefix it deletes all records of the key. */
     int deleteRecords(String key, RangeFlags range, @Nullable String prefix) throws IOException, InterruptedException {
         StringJoiner query = new StringJoiner("&").setEmptyValue("all=true");
-        range.parameters().forEach(query::add);
+        range.parameters(named).forEach(query::add);
         if (prefix != null) {
-            query.add("prefix=" + RestPaths.encode(prefix));
+            query.add("prefix=" + RestPaths.encode(named.prefix(prefix, true).array()));
         }
-        String what = "records of " + bucket + "/" + key + range.describe() + beginningWith(prefix);
-        return run(RangeFlags.path(bucket, key) + "?" + query, what);
+        String what = "records of " + named.text() + "/" + key + range.describe() + beginningWith(prefix);
+        return run(RangeFlags.path(named, key) + "?" + query, what);
     }
 
     private static String beginningWith(@Nullable String prefix) {
@@ -147,7 +153,8 @@ final class BulkDelete {
     private String describe(DeleteStatus status) {
         boolean isOne = status.deleted() == 1;
         String what = (isOfRecords(status) ? "record" : "key") + (isOne ? "" : "s");
-        String where = bucket + (isOfRecords(status) ? "/" + LsCommand.text(status.key(), status.keyBase64()) : "");
+        String where =
+                named.text() + (isOfRecords(status) ? "/" + LsCommand.text(status.key(), status.keyBase64()) : "");
         return String.format(
                 Locale.ROOT,
                 "%s: %,d %s of %s %s deleted",

@@ -1,6 +1,8 @@
 package dev.gramme.cli.kv;
 
 import dev.gramme.cli.KeyArguments;
+import dev.gramme.cli.TableFlag;
+import dev.gramme.tools.table.NamedBucket;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.util.stream.Stream;
@@ -32,7 +34,7 @@ import picocli.CommandLine.Parameters;
             "5:indeterminate: the key, or some of the keys, may have been deleted"
         })
 public final class DeleteCommand extends WriteCommand {
-    @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
+    @Parameters(index = "0", paramLabel = "BUCKET", description = TableFlag.NAME_HELP)
     private String bucket = "";
 
     @Parameters(
@@ -75,6 +77,9 @@ public final class DeleteCommand extends WriteCommand {
     @Mixin
     private ContextFlag context = new ContextFlag();
 
+    @Mixin
+    private TableFlag tableFlag = new TableFlag();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         boolean isRange = key != null && (range.hasBounds() || prefix != null || all);
@@ -92,7 +97,10 @@ public final class DeleteCommand extends WriteCommand {
                             ? "All keys begin with an empty --prefix. To delete the whole bucket, use --all."
                             : "All sort keys begin with an empty --prefix. To delete all records of the key, use --all.");
         }
-        BulkDelete many = new BulkDelete(restClient, output, this, bucket, yes);
+        NamedBucket named = list || follow != null || cancel != null
+                ? tableFlag.forReading(bucket, restClient)
+                : tableFlag.forWriting(bucket, restClient, flags.patience());
+        BulkDelete many = new BulkDelete(restClient, output, this, named, yes);
         if (key != null) {
             return many.deleteRecords(key, range, prefix);
         }
@@ -130,6 +138,7 @@ public final class DeleteCommand extends WriteCommand {
         KeyArguments one = new KeyArguments();
         one.bucket = bucket;
         one.key = name;
+        one.tableFlag = tableFlag;
         one.sort = sort;
         one.sortAs = range.sortAs;
         return send(one, "deleted", r -> context.addTo(r).method("DELETE", HttpRequest.BodyPublishers.noBody()));

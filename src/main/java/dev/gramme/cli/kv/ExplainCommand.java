@@ -5,6 +5,8 @@ import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.TextTable;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.table.NamedBucket;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -18,7 +20,8 @@ public final class ExplainCommand extends ClientCommand {
 
     @Override
     public Integer call() {
-        Explanation explanation = restClient.get(key.path("explain"), Explanation.class);
+        NamedBucket bucket = key.forReading(restClient, RestClient.DEFAULT_PATIENCE);
+        Explanation explanation = restClient.get(key.path("explain", bucket), Explanation.class);
         TextTable table = new TextTable().row("NODE", "ROLE", "STATE", "ANSWER", "VERSIONS");
         for (Explanation.Replica replica : explanation.replicas()) {
             table.row(

@@ -8,6 +8,7 @@ import dev.gramme.cli.RequestFlags;
 import dev.gramme.model.text.Printable;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.table.NamedBucket;
 import java.net.http.HttpResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,8 +49,9 @@ public final class GetCommand extends ClientCommand {
     @Override
     public Integer call() {
         String query = flags.query(output.isJson() ? "siblings" : null);
+        NamedBucket bucket = key.forReading(restClient, flags.patience());
         HttpResponse<byte[]> response = restClient.send(
-                key.path("kv") + query + (conflicts ? (query.isEmpty() ? "?" : "&") + "conflicts=true" : ""),
+                key.path("kv", bucket) + query + (conflicts ? (query.isEmpty() ? "?" : "&") + "conflicts=true" : ""),
                 flags.patience(),
                 r -> r);
         if (showContext) {
@@ -61,9 +63,9 @@ public final class GetCommand extends ClientCommand {
         return switch (response.statusCode()) {
             case 200 -> {
                 if (output.isJson() && !conflicts) {
-                    output.print(SingleValue.of(key.name(), response));
+                    output.print(SingleValue.of(key.name(), response.headers(), bucket.shown(response.body())));
                 } else {
-                    print(response.body());
+                    print(conflicts ? response.body() : bucket.shown(response.body()));
                 }
                 yield ExitStatus.OK;
             }

@@ -3,10 +3,14 @@ package dev.gramme.cli.kv;
 import dev.gramme.api.BucketList;
 import dev.gramme.api.Json;
 import dev.gramme.api.KeyList;
+import dev.gramme.api.Siblings;
 import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Subcommand;
+import dev.gramme.cli.TableFlag;
 import dev.gramme.cli.TextTable;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
@@ -14,6 +18,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.table.NamedBucket;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -49,7 +55,7 @@ public final class LsCommand extends Subcommand {
 
     private final RestClient restClient = connectionFlags.newClient();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "BUCKET", description = "Name of the bucket.")
+    @Parameters(index = "0", arity = "0..1", paramLabel = "BUCKET", description = TableFlag.NAME_HELP)
     private @Nullable String bucket;
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key whose records to list.")
@@ -100,6 +106,9 @@ public final class LsCommand extends Subcommand {
     @Option(names = "--json", description = "Print each key or bucket as one JSON object per line.")
     private boolean json;
 
+    @Mixin
+    private TableFlag tableFlag = new TableFlag();
+
     @Override
     public Integer call() {
         if ((index != null || equal != null) && (index == null || equal == null || bucket == null || key != null)) {
@@ -112,7 +121,11 @@ public final class LsCommand extends Subcommand {
         }
         require(limit == null || limit >= 1, "--limit must be at least 1.");
         if (bucket != null) {
-            list(firstPage(bucket), limit == null ? Long.MAX_VALUE : limit);
+            NamedBucket named = tableFlag.forReading(bucket, restClient);
+            require(
+                    named.table() == null || index == null,
+                    bucket + " is a table. Read its indexes with DynamoDB's Query.");
+            list(named, firstPage(named), limit == null ? Long.MAX_VALUE : limit);
         } else if (prefix != null || strict || quorum != null || limit != null) {
             throw usageError("--prefix, --limit, --strict and --quorum need a BUCKET.");
         } else {
@@ -121,13 +134,18 @@ public final class LsCommand extends Subcommand {
         return ExitStatus.OK;
     }
 
-    private String firstPage(String name) {
+    private String firstPage(NamedBucket named) {
         StringJoiner query = new StringJoiner("&", "?", "");
-        query.add("prefix=" + RestPaths.encode(prefix == null ? "" : prefix));
+        query.add("prefix="
+                + RestPaths.encode(
+                        named.prefix(prefix == null ? "" : prefix, key != null).array()));
+        if (named.table() != null) {
+            query.add("values=true");
+        }
         if (index != null && equal != null) {
             query.add("index=" + RestPaths.encode(index)).add("equals=" + RestPaths.encode(equal));
         }
-        range.parameters().forEach(query::add);
+        range.parameters(named).forEach(query::add);
         if (reverse) {
             query.add("reverse=true");
         }
@@ -140,7 +158,7 @@ public final class LsCommand extends Subcommand {
         if (quorum != null) {
             query.add("quorum=" + RestPaths.encodeBucket(quorum));
         }
-        return (key == null ? "/v1/kv/" + RestPaths.encodeBucket(name) : RangeFlags.path(name, key)) + query;
+        return (key == null ? "/v1/kv/" + RestPaths.encodeBucket(named.bucket()) : RangeFlags.path(named, key)) + query;
     }
 
     /** Records and the results of an index arrive in their order. */
@@ -148,7 +166,7 @@ public final class LsCommand extends Subcommand {
         return key == null && index == null && !unsorted;
     }
 
-    private void list(String firstPage, long most) {
+    private void list(NamedBucket named, String firstPage, long most) {
         // On a terminal, the keys themselves show the progress.
         ProgressLine progress = System.console() == null ? new ProgressLine() : null;
         KeySorter sorter = new KeySorter(sortsKeys());
@@ -159,6 +177,11 @@ public final class LsCommand extends Subcommand {
             for (String path = firstPage; path != null && printed < most && !System.out.checkError(); ) {
                 KeyList page = restClient.get(path, KeyList.class);
                 List<KeyList.ListedKey> entries = Objects.requireNonNullElse(page.keys(), List.of());
+                if (named.table() instanceof Table table) {
+                    entries = entries.stream()
+                            .map(entry -> keyOfItem(table, entry))
+                            .toList();
+                }
                 path = page.next();
                 read += entries.size();
                 printed += print(sorter.add(entries), most - printed);
@@ -169,6 +192,21 @@ public final class LsCommand extends Subcommand {
         } finally {
             print(sorter.release(), most - printed);
         }
+    }
+
+    /** Takes the keys from the item, because the bucket encodes numbers and shortens long keys. */
+    private static KeyList.ListedKey keyOfItem(Table table, KeyList.ListedKey entry) {
+        for (Siblings.Sibling stored : Objects.requireNonNullElse(entry.siblings(), List.<Siblings.Sibling>of())) {
+            if (stored.value() instanceof String value
+                    && table.itemIn(Bytes.of(Base64.getDecoder().decode(value))) instanceof Item item) {
+                List<String> parts = table.key().attributes().stream()
+                        .map(each -> Objects.requireNonNull(each.of(item)).text())
+                        .toList();
+                return new KeyList.ListedKey(
+                        parts.getFirst(), null, parts.size() > 1 ? parts.getLast() : null, null, null, null);
+            }
+        }
+        return entry;
     }
 
     private long print(List<KeyList.ListedKey> entries, long most) {

@@ -1,6 +1,8 @@
 package dev.gramme.cli.kv;
 
 import dev.gramme.cli.KeyArguments;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.tools.table.NamedBucket;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -66,8 +68,10 @@ public final class PutCommand extends WriteCommand {
 
     @Override
     public Integer call() throws IOException {
-        byte[] body = body();
-        return send(key, "written", request -> {
+        byte[] given = body();
+        NamedBucket bucket = key.forWriting(restClient, flags.patience());
+        byte[] body = bucket.stored(given);
+        return send(key, bucket, "written", request -> {
             if (ttl != null) {
                 request.header("Gramme-Ttl", ttl);
             }
@@ -75,7 +79,7 @@ public final class PutCommand extends WriteCommand {
                 request.header("If-None-Match", "*");
             }
             return context.addTo(request)
-                    .header("Content-Type", contentType)
+                    .header("Content-Type", bucket.table() == null ? contentType : StoredItems.CONTENT_TYPE)
                     .PUT(HttpRequest.BodyPublishers.ofByteArray(body));
         });
     }

@@ -2,6 +2,7 @@ package dev.gramme.cli.kv;
 
 import dev.gramme.cli.SortAsFlag;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.table.NamedBucket;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,15 +25,15 @@ final class RangeFlags {
     }
 
     /** Returns the query parameters for the bounds that are given. */
-    List<String> parameters() {
+    List<String> parameters(NamedBucket in) {
         List<String> parameters = new ArrayList<>();
         String lower = sortAs.convert("--from", from);
         String upper = sortAs.convert("--to", to);
         if (lower != null) {
-            parameters.add("from=" + RestPaths.encode(lower));
+            parameters.add("from=" + RestPaths.encode(in.sortKey(lower).array()));
         }
         if (upper != null) {
-            parameters.add("to=" + RestPaths.encode(upper));
+            parameters.add("to=" + RestPaths.encode(in.sortKey(upper).array()));
         }
         return parameters;
     }
@@ -47,7 +48,8 @@ final class RangeFlags {
     }
 
     /** The path of a key's records. */
-    static String path(String bucket, String key) {
-        return "/v1/kv/" + RestPaths.encodeBucket(bucket) + "/" + RestPaths.encode(key) + "/";
+    static String path(NamedBucket in, String key) {
+        return "/v1/kv/" + RestPaths.encodeBucket(in.bucket()) + "/"
+                + RestPaths.encode(in.key(key).array()) + "/";
     }
 }

@@ -3,7 +3,6 @@ package dev.gramme.cli.kv;
 import dev.gramme.api.KeyName;
 import dev.gramme.api.Siblings;
 import java.net.http.HttpHeaders;
-import java.net.http.HttpResponse;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
@@ -21,8 +20,7 @@ final class SingleValue {
 
     private SingleValue() {}
 
-    static Siblings of(KeyName name, HttpResponse<byte[]> response) {
-        HttpHeaders headers = response.headers();
+    static Siblings of(KeyName name, HttpHeaders headers, byte[] body) {
         SortedMap<String, String> metadata = new TreeMap<>();
         headers.map().forEach((header, values) -> {
             if (header.toLowerCase(Locale.ROOT).startsWith(METADATA)) {
@@ -37,10 +35,10 @@ final class SingleValue {
                 false,
                 header(headers, "Content-Type"),
                 metadata,
-                Base64.getEncoder().encodeToString(response.body()),
+                Base64.getEncoder().encodeToString(body),
                 headers.firstValue("Content-Encoding").orElse(null),
                 headers.firstValue("Gramme-Expires").orElse(null),
-                KeyName.textOf(response.body()));
+                KeyName.textOf(body));
         return new Siblings(name, header(headers, "Gramme-Context"), List.of(value));
     }
 

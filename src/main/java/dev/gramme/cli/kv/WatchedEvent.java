@@ -18,8 +18,10 @@ import java.util.List;
  * An event of a change stream, as {@code gramme watch} prints it.
  *
  * @param line compact JSON
+ * @param id by which a handler reports its failure
+ * @param position after the event
  */
-record WatchedEvent(Bytes line, String position) {
+record WatchedEvent(Bytes line, String id, String position) {
     /** Has no limits, because a value that was just within the node's limits is nested three levels deeper here. */
     private static final JsonFactory JSON = new ClientJsonFactory(new JsonFactoryBuilder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -69,6 +71,6 @@ record WatchedEvent(Bytes line, String position) {
                 }
             } while (depth > 0 && parser.nextToken() != null);
         }
-        return new WatchedEvent(Bytes.of(line.toByteArray()), position);
+        return new WatchedEvent(Bytes.of(line.toByteArray()), position, position);
     }
 }

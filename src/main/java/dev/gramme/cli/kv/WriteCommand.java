@@ -7,6 +7,7 @@ import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.table.NamedBucket;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -58,7 +59,11 @@ abstract class WriteCommand extends ClientCommand {
 
     /** Sends the write, reports its outcome and returns the exit status. */
     int send(KeyArguments key, String done, UnaryOperator<HttpRequest.Builder> request) {
-        return send(key.path("kv"), request, response -> report(done, response));
+        return send(key, key.forWriting(restClient, flags.patience()), done, request);
+    }
+
+    int send(KeyArguments key, NamedBucket bucket, String done, UnaryOperator<HttpRequest.Builder> request) {
+        return send(key.path("kv", bucket), request, response -> report(done, response));
     }
 
     private void report(String done, HttpResponse<byte[]> response) {

@@ -1,22 +1,21 @@
 package dev.gramme.cli.migration;
 
 import dev.gramme.api.MigrationResult;
-import dev.gramme.model.table.Item;
+import dev.gramme.model.table.ItemChange;
 import dev.gramme.model.table.Table;
-import dev.gramme.model.table.WireItems;
 import dev.gramme.model.text.Objection;
-import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
+import dev.gramme.protocol.migration.LiveCopy;
 import dev.gramme.protocol.table.ImportPosition;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.Workers;
+import dev.gramme.tools.rest.RestClient.RequestFailedException;
+import dev.gramme.tools.table.TableClient;
 import java.io.IOException;
-import java.util.HashMap;
+import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
 
 /**
  * Migrates a table from DynamoDB: applies one full or incremental {@link TableExport} to a table in this cluster, or
@@ -27,20 +26,11 @@ import java.util.stream.IntStream;
  * resume. Only one chunk is in memory.
  */
 final class Migration {
-    private static final int BATCH_ITEMS = 25;
-    private static final int MAX_SHOWN = 10;
-
     private final ProgressLine line = new ProgressLine();
     /** The records that the current pass has finished, including those that it skipped at the beginning. */
     private long done;
 
-    /** The keys of the export that were found in the table. */
-    private long present;
-
-    private long missing;
-    private long different;
-    private long extra;
-
+    private final Comparison comparison;
     private final TableExport export;
     private final Table table;
     private final TableClient client;
@@ -49,6 +39,7 @@ final class Migration {
         this.export = export;
         this.table = table;
         this.client = client;
+        this.comparison = new Comparison(table, client);
     }
 
     MigrationResult apply(SavedPosition saved, boolean restarts) throws IOException, InterruptedException {
@@ -70,7 +61,7 @@ final class Migration {
         pass("checked", start.recordsDone(), changes -> {});
         saved.write(start);
         pass("imported", start.recordsDone(), changes -> {
-            Workers.forEach(batches(changes), "batches written", client::write);
+            inBatches(changes, client::write);
             // pass() adds this chunk to done only afterwards.
             saved.write(new ImportPosition(next, done + changes.size()));
         });
@@ -78,17 +69,10 @@ final class Migration {
     }
 
     MigrationResult verify() throws IOException, InterruptedException {
-        pass(
-                "compared",
-                0,
-                changes ->
-                        Workers.forEach(batches(changes), "batches read", batch -> compare(batch, client.read(batch))));
+        pass("compared", 0, changes -> inBatches(changes, comparison::check));
         // A full export has no start time. All items of the table that it does not name are extra.
         if (export.description().from() == null) {
-            extra = Math.max(
-                    0,
-                    client.count(Long.MAX_VALUE, count -> line.show(count + " items of the table counted")) - present);
-            line.clear();
+            comparison.countOthers(line);
         }
         return result();
     }
@@ -107,44 +91,24 @@ final class Migration {
         line.clear();
     }
 
-    private static List<List<TableExport.Change>> batches(List<TableExport.Change> changes) {
-        return IntStream.iterate(0, at -> at < changes.size(), at -> at + BATCH_ITEMS)
-                .mapToObj(at -> changes.subList(at, Math.min(changes.size(), at + BATCH_ITEMS)))
-                .toList();
+    private static void inBatches(List<ItemChange> changes, Consumer<List<ItemChange>> task) {
+        inParallel(LiveCopy.batches(changes), task, () -> {});
     }
 
-    private synchronized void compare(List<TableExport.Change> changes, List<Item> found) {
-        Map<Item, Item> byKey = new HashMap<>();
-        found.forEach(item -> byKey.put(item.only(table.key().names()), item));
-        present += found.size();
-        for (TableExport.Change change : changes) {
-            Item item = byKey.get(change.key());
-            if (Objects.equals(item, change.item())) {
-                continue;
-            }
-            if (item == null) {
-                missing++;
-                show("missing", change);
-            } else if (change.item() == null) {
-                extra++;
-                show("not deleted", change);
-            } else {
-                different++;
-                show("different", change);
-            }
-        }
-    }
-
-    private void show(String difference, TableExport.Change change) {
-        if (missing + different + extra <= MAX_SHOWN) {
-            System.err.println(difference + ": "
-                    + Printable.of(WireItems.bytes(change.key()).text()));
+    /** Throws the first failure of a task, when none is running any more. */
+    static <T> void inParallel(List<T> all, Consumer<T> task, Runnable show) {
+        try {
+            Workers.forEach(all, task::accept, done -> show.run());
+        } catch (IOException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RequestFailedException("interrupted", true);
         }
     }
 
     private MigrationResult result() {
         ImportPosition.Export read = export.description();
-        return new MigrationResult(
-                table.name(), read.id(), read.to().toString(), read.records(), missing, different, extra);
+        return comparison.result(read.id(), read.to(), read.records());
     }
 }

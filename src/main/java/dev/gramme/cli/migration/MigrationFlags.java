@@ -1,24 +1,35 @@
 package dev.gramme.cli.migration;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.MigrationResult;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.LocationFlags;
 import dev.gramme.cli.Output;
+import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.text.Units;
+import dev.gramme.protocol.migration.LiveCopy;
 import dev.gramme.tools.input.Input;
 import dev.gramme.tools.location.Address;
+import dev.gramme.tools.rest.LeasedPosition;
 import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestClient.RequestFailedException;
+import dev.gramme.tools.rest.Retries;
+import dev.gramme.tools.table.NamedBucket;
+import dev.gramme.tools.table.SourceTable;
+import dev.gramme.tools.table.TableClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * The picocli mixin for {@code --create-from} and {@code --verify}, and the entry to this package. {@code gramme
- * import} calls it to create a table, and to run a {@link Migration} if its input is a whole export of DynamoDB.
+ * The picocli mixin for migrations, and the entry to this package. {@code gramme import} calls it to create a table, to
+ * run a {@link Migration} if its input is a whole export of DynamoDB, and to run a {@link LiveMigration}.
  */
 public final class MigrationFlags {
     @Option(
@@ -29,8 +40,12 @@ public final class MigrationFlags {
 
     @Option(
             names = "--verify",
-            description = "With --table and a whole export, write nothing, but compare the export with the table.")
+            description = "With --table and a whole export, write nothing, but compare the export with the table."
+                    + " With --follow, compare both tables at the end.")
     private boolean verify;
+
+    @Mixin
+    private FollowFlags follow = new FollowFlags();
 
     /** Returns the folder of the whole export that an address names; null if it names a single file. */
     public static @Nullable Address exportAt(Address given, LocationFlags locations) throws IOException {
@@ -43,33 +58,71 @@ public final class MigrationFlags {
         return isFolder ? given : null;
     }
 
-    public boolean verifies() {
-        return verify;
+    public boolean follows() {
+        return follow.isGiven();
     }
 
-    public boolean creates() {
-        return description != null;
+    /** Returns what is wrong with the flags, or null. */
+    public @Nullable String conflict(boolean isTable, boolean isWholeExport) {
+        if (follows()) {
+            return isTable ? follow.conflict() : "--follow needs --table";
+        }
+        if (verify && !isWholeExport) {
+            return "--verify needs --table and the folder of a whole export, or --follow";
+        }
+        return description != null && (!isTable || verify)
+                ? "--create-from needs --table, and can't be combined with --verify"
+                : follow.conflict();
     }
 
+    /** Creates the table if it is missing and the flags describe it. */
     public void create(String table, RestClient nodes, Duration giveUp) throws IOException {
-        Input file = Input.of(new Address(String.valueOf(description)), new LocationFlags());
-        new TableClient(nodes, table, giveUp).call("CreateTable", TableDescription.toRequest(file, table));
-        System.err.println("created table " + table + ", with only its keys, indexes and capacity");
+        if ((description == null && !follows()) || NamedBucket.ofTable(table, nodes) != null) {
+            return;
+        }
+        ObjectNode request = description == null
+                ? TableDescription.toRequest(
+                        follow.open(giveUp).describe().withObjectProperty(Table.DESCRIPTION), table)
+                : TableDescription.toRequest(Input.of(new Address(description.toString()), new LocationFlags()), table);
+        try {
+            TableClient.at(nodes, table, () -> Retries.within(giveUp)).call("CreateTable", request);
+            System.err.println("created table " + table + ", with only its keys, indexes and capacity");
+        } catch (TableClient.RefusedException e) {
+            // Another copy of the command may have been faster.
+            if (!e.type().equals("ResourceInUseException")) {
+                throw e;
+            }
+        }
     }
 
-    /** @param bucket of the table */
+    /** @param folder of a whole export; null with {@code --follow} */
     public MigrationResult run(
-            Address folder,
+            @Nullable Address folder,
             LocationFlags locations,
-            Table table,
-            String bucket,
+            NamedBucket target,
             RestClient nodes,
             Duration giveUp,
             boolean restarts)
             throws IOException, InterruptedException {
-        TableClient client = new TableClient(nodes, table.name(), giveUp);
-        Migration migration = new Migration(new TableExport(folder, locations), table, client);
-        return verify ? migration.verify() : migration.apply(new SavedPosition(client, bucket), restarts);
+        Table table = Objects.requireNonNull(target.table());
+        try {
+            if (folder == null) {
+                SourceTable source = follow.open(giveUp);
+                try (LeasedPosition saved =
+                        LeasedPosition.acquire(nodes, SavedPosition.BUCKET, target.bucket() + "/follow", giveUp)) {
+                    return new LiveMigration(source, table, nodes, saved, giveUp).run(verify);
+                }
+            }
+            TableClient client = TableClient.at(nodes, table.name(), () -> Retries.within(giveUp));
+            Migration migration = new Migration(new TableExport(folder, locations), table, client);
+            return verify
+                    ? migration.verify()
+                    : migration.apply(new SavedPosition(nodes, target.bucket(), giveUp), restarts);
+        } catch (RequestFailedException e) {
+            throw new IOException(e.getMessage() + "\nRun the same command again to continue", e);
+        } catch (LiveCopy.UnsafeException | Refusal e) {
+            throw new IOException("can't import into table " + table.name() + ": " + e.getMessage(), e);
+        }
     }
 
     /** Prints a result, and returns the exit status. */

@@ -30,6 +30,10 @@ final class TableDescription {
                 || !table.has("KeySchema")) {
             throw new IOException(file.name() + " must hold the output of 'aws dynamodb describe-table --output json'");
         }
+        return toRequest(table, name);
+    }
+
+    static ObjectNode toRequest(ObjectNode table, String name) {
         boolean isOnDemand =
                 table.at("/ProvisionedThroughput/ReadCapacityUnits").asLong() == 0
                         || table.at("/BillingModeSummary/BillingMode").asText().equals("PAY_PER_REQUEST");

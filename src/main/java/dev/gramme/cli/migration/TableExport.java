@@ -3,6 +3,7 @@ package dev.gramme.cli.migration;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.cli.LocationFlags;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.ItemChange;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
@@ -30,7 +31,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads an export that DynamoDB has written to S3, or a copy of it, for a {@link Migration}. An export has two
@@ -43,12 +43,9 @@ final class TableExport {
     private static final int CHUNK_RECORDS = 1_000;
     private static final int CHUNK_BYTES = 2 << 20;
 
-    /** @param item null for a delete */
-    record Change(Item key, @Nullable Item item) {}
-
     /** Receives consecutive records. No key occurs twice in an export. */
     interface Chunks {
-        void accept(List<Change> changes) throws IOException, InterruptedException;
+        void accept(List<ItemChange> changes) throws IOException, InterruptedException;
     }
 
     private final Location folder;
@@ -151,7 +148,7 @@ final class TableExport {
         try (DigestInputStream stored = new DigestInputStream(place.open(name), Hashes.digest("MD5"));
                 BufferedReader lines = new BufferedReader(new InputStreamReader(
                         new GZIPInputStream(new ConcatenatedGzipStream(stored), 1 << 16), StandardCharsets.UTF_8))) {
-            List<Change> chunk = new ArrayList<>();
+            List<ItemChange> chunk = new ArrayList<>();
             long bytes = 0;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (!line.isBlank() && ++records > skipped) {
@@ -183,15 +180,15 @@ final class TableExport {
         }
     }
 
-    private Change change(JsonNode record, Table table) {
+    private ItemChange change(JsonNode record, Table table) {
         if (description.from() != null && !record.hasNonNull("NewImage")) {
             Item key = WireItems.item(record.has("Keys") ? record.path("Keys") : record.path("Key"));
             table.checkKey(key);
-            return new Change(key, null);
+            return new ItemChange(key, null);
         }
         Item item = WireItems.item(record.path(description.from() == null ? "Item" : "NewImage"));
         table.checkItem(item);
-        return new Change(item.only(table.key().names()), item);
+        return new ItemChange(item.only(table.key().names()), item);
     }
 
     private static IOException damaged(String file, String why) {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides the credentials with which {@link S3Bucket} signs its requests. Like AWS's own tools, it tries keys in the
+ * Provides the credentials for the requests to S3 and DynamoDB. Like AWS's own tools, it tries keys in the
  * environment, a web identity token, the profile, and finally the role of the container or EC2 instance.
  * {@link TemporaryCredentials} are renewed before they expire. Thread-safe.
  */
@@ -61,7 +61,7 @@ final class AwsCredentials {
         if (temporary.ofContainerOrInstance() instanceof Found ofMachine) {
             return ofMachine;
         }
-        throw new IOException("found no credentials for S3. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or"
+        throw new IOException("found no credentials for AWS. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or"
                 + " AWS_PROFILE, or AWS_WEB_IDENTITY_TOKEN_FILE and AWS_ROLE_ARN");
     }
 
@@ -95,9 +95,11 @@ final class AwsCredentials {
                 && ofProfile(source.get(), depth + 1) instanceof Found caller) {
             return temporary.ofRole(role.get(), property.apply("external_id").orElse(null), caller.credentials());
         }
-        if (Stream.of("role_arn", "sso_session", "sso_start_url", "credential_process")
-                .map(property)
-                .anyMatch(Optional::isPresent)) {
+        Optional<String> process = property.apply("credential_process");
+        if (role.isEmpty() && process.isPresent()) {
+            return TemporaryCredentials.ofProcess(process.get());
+        }
+        if (Stream.of("role_arn", "sso_session", "sso_start_url").map(property).anyMatch(Optional::isPresent)) {
             throw new IOException("the AWS profile '" + profile + "' gets its credentials in a way that gramme does not"
                     + " support. Put them into the environment with 'aws configure export-credentials --format env'");
         }

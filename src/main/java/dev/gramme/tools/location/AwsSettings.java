@@ -10,10 +10,12 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.profiles.ProfileFile;
 
 /**
- * Reads the region, the endpoints and the other settings for S3 as AWS's command line does: from environment variables
+ * Reads the region, the endpoints and the other settings as AWS's command line does: from environment variables
  * first, and then from the profile in {@code ~/.aws/credentials} and {@code ~/.aws/config}.
  */
 final class AwsSettings {
+    static final String ENDPOINT = "https?://([\\w.-]+|\\[[0-9a-fA-F:]+])(:[0-9]{1,5})?(/[\\w./-]*)?";
+
     private final Map<String, String> environment;
     private final ProfileFile profiles;
     private @Nullable AwsTransport transport;
@@ -83,6 +85,16 @@ final class AwsSettings {
 
     /** Returns Amazon's host of a service, such as {@code s3}. */
     String host(String service) {
-        return service + "." + region() + ".amazonaws.com" + (region().startsWith("cn-") ? ".cn" : "");
+        return host(service, region());
+    }
+
+    static String host(String service, String region) {
+        return service + "." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : "");
+    }
+
+    /** Ends a URL with a slash, and removes a default port, which the signed Host header leaves out too. */
+    static String root(String endpoint) {
+        return (endpoint.replaceFirst("/+$", "") + "/")
+                .replaceFirst(endpoint.startsWith("https") ? ":443/" : ":80/", "/");
     }
 }

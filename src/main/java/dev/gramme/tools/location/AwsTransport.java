@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Sends the requests to S3 and STS, in place of the AWS library's own transport. It trusts the CAs of
+ * Sends the requests to AWS, in place of the AWS library's own transport. It trusts the CAs of
  * {@code AWS_CA_BUNDLE}, uses the {@link HttpsProxy}, and gives each request a deadline. Thread-safe.
  *
  * <p>A machine's proxy often can't reach a store in the local network. Such a store is reached directly, as it was

@@ -76,11 +76,10 @@ final class S3Bucket {
                     ? "https://" + name + "." + settings.host("s3")
                     : "https://" + settings.host("s3") + "/" + name;
         }
-        if (!own.matches("https?://([\\w.-]+|\\[[0-9a-fA-F:]+])(:[0-9]{1,5})?(/[\\w./-]*)?")) {
+        if (!own.matches(AwsSettings.ENDPOINT)) {
             throw new IOException("the S3 endpoint must be a URL such as https://s3.example.net, not '" + own + "'");
         }
-        // The signature covers the Host header, which leaves out a default port.
-        return (own.replaceFirst("/+$", "") + "/" + name).replaceFirst(own.startsWith("https") ? ":443/" : ":80/", "/");
+        return AwsSettings.root(own) + name;
     }
 
     /** Cloudflare R2 refuses an upload unless all parts but the last have one size. */

@@ -11,6 +11,8 @@ import com.github.davidmoten.aws.lw.client.ServiceException;
 import com.github.davidmoten.aws.lw.client.xml.XmlElement;
 import com.github.davidmoten.aws.lw.client.xml.XmlParseException;
 import dev.gramme.api.Json;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.rest.RestPaths;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -136,18 +138,40 @@ final class TemporaryCredentials {
         }
     }
 
+    /** Runs a profile's {@code credential_process}. Its output is secret, so no error shows it. */
+    static AwsCredentials.Found ofProcess(String command) throws IOException {
+        Process process = new ProcessBuilder("sh", "-c", command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        process.getOutputStream().close();
+        JsonNode json = StoredItems.parse(Bytes.of(process.getInputStream().readAllBytes()));
+        String id = json.path("AccessKeyId").asText("");
+        String secret = json.path("SecretAccessKey").asText("");
+        String token = json.path("SessionToken").asText("");
+        if (process.onExit().join().exitValue() != 0 || id.isEmpty() || secret.isEmpty()) {
+            throw new IOException("the profile's credential_process has given no credentials. Run it to see why");
+        }
+        return new AwsCredentials.Found(
+                token.isEmpty() ? Credentials.of(id, secret) : Credentials.of(id, secret, token),
+                json.hasNonNull("Expiration") ? expiry(json.path("Expiration").asText()) : Instant.MAX);
+    }
+
     private static AwsCredentials.Found ofJson(String answer) throws IOException {
         JsonNode json = Json.tree(answer.getBytes(StandardCharsets.UTF_8));
         return found(name -> json.path(name).asText(), "Token");
     }
 
     private static AwsCredentials.Found found(UnaryOperator<String> field, String tokenField) throws IOException {
+        return new AwsCredentials.Found(
+                Credentials.of(field.apply("AccessKeyId"), field.apply("SecretAccessKey"), field.apply(tokenField)),
+                expiry(field.apply("Expiration")));
+    }
+
+    private static Instant expiry(String text) throws IOException {
         try {
-            return new AwsCredentials.Found(
-                    Credentials.of(field.apply("AccessKeyId"), field.apply("SecretAccessKey"), field.apply(tokenField)),
-                    Instant.parse(field.apply("Expiration")));
+            return Instant.parse(text);
         } catch (DateTimeParseException e) {
-            throw new IOException("the temporary credentials for S3 have no valid expiry", e);
+            throw new IOException("the temporary credentials for AWS have no valid expiry", e);
         }
     }
 

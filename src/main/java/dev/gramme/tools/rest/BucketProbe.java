@@ -1,8 +1,12 @@
 package dev.gramme.tools.rest;
 
+import dev.gramme.api.Bucket;
 import dev.gramme.api.KeyList;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.ring.FullName;
 import java.net.http.HttpResponse;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,6 +24,14 @@ public final class BucketProbe {
     private static final int MAX_PAGES = 32;
 
     private BucketProbe() {}
+
+    /** Returns the fields of a bucket's JSON, without the properties that have their defaults. */
+    public static Map<String, Object> withoutDefaults(Bucket bucket) {
+        BucketProperties defaults = BucketProperties.builder(bucket.bucket()).build();
+        Map<String, Object> fields = bucket.chosenFields();
+        BucketProperty.ALL.forEach(property -> property.toJson(defaults).forEach(fields::remove));
+        return fields;
+    }
 
     /** Whether the bucket certainly has no values. */
     public static boolean isEmpty(String bucket, RestClient restClient) {

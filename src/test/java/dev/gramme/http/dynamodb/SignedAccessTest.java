@@ -3,12 +3,17 @@ package dev.gramme.http.dynamodb;
 import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
 import static dev.gramme.http.dynamodb.TableSpec.table;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.tools.location.DynamoDbEndpoint;
+import dev.gramme.tools.rest.Retries;
+import dev.gramme.tools.table.TableClient;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
@@ -42,6 +47,30 @@ class SignedAccessTest {
     private static final String UNKNOWN = "UnrecognizedClientException";
 
     private final RawClient owner = dynamo.client();
+
+    @Test
+    void a_live_migration_signs_its_requests_and_ignores_the_configured_endpoint() throws IOException {
+        Map<String, String> environment = Map.of(
+                "AWS_ACCESS_KEY_ID",
+                owner.keyName(),
+                "AWS_SECRET_ACCESS_KEY",
+                owner.secret(),
+                "AWS_EC2_METADATA_DISABLED",
+                "true",
+                "AWS_ENDPOINT_URL",
+                owner.url() + "/elsewhere");
+        TableClient source = new TableClient(
+                new DynamoDbEndpoint(owner.url(), "eu-west-1", environment),
+                "missing",
+                "the source",
+                () -> Retries.within(Duration.ZERO));
+
+        assertThat(source.call("ListTables", TableClient.object()).has("TableNames"))
+                .isTrue();
+        assertThatThrownBy(() -> source.call("DescribeTable", source.request()))
+                .isInstanceOf(TableClient.RefusedException.class)
+                .hasMessageContaining("not found");
+    }
 
     @Test
     void a_request_needs_a_whole_signature() {

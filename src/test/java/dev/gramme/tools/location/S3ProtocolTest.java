@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.tools.rest.RestClient.RequestFailedException;
+import dev.gramme.tools.table.TableClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -196,6 +198,35 @@ class S3ProtocolTest {
 
         assertThat(credentials().get().accessKey()).isEqualTo("assumed");
         assertThat(requests.getFirst()).contains("Credential=mine/", "/eu-west-1/sts/");
+    }
+
+    @Test
+    void a_profile_gets_its_keys_from_a_process_whose_output_no_error_shows() throws IOException {
+        String profile = "[default]\ncredential_process = echo '" + JSON.replace("Token", "SessionToken") + "'";
+        file("AWS_CONFIG_FILE", profile);
+        assertThat(credentials().get().accessKey()).isEqualTo("machine");
+        assertThat(credentials().get().sessionToken()).contains("t");
+
+        file("AWS_CONFIG_FILE", profile + " && false");
+        assertThatThrownBy(() -> credentials().get())
+                .hasMessageContaining("credential_process")
+                .hasMessageNotContaining("machine");
+    }
+
+    @Test
+    void dynamodb_has_a_second_host_for_streams_and_a_server_error_is_an_answer() throws IOException {
+        environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "dummy", "AWS_SECRET_ACCESS_KEY", "dummy"));
+        assertThat(DynamoDbEndpoint.amazonUrl("DynamoDBStreams_20120810.GetRecords", "eu-west-1"))
+                .isEqualTo("https://streams.dynamodb.eu-west-1.amazonaws.com/");
+        assertThat(DynamoDbEndpoint.amazonUrl("DynamoDB_20120810.Scan", "cn-north-1"))
+                .isEqualTo("https://dynamodb.cn-north-1.amazonaws.com.cn/");
+        DynamoDbEndpoint endpoint = new DynamoDbEndpoint(url, null, environment);
+        answer(503, "busy");
+        assertThat(endpoint.send("Scan", "", Bytes.utf8("{}")))
+                .isEqualTo(new TableClient.Answer(503, Bytes.utf8("busy")));
+        // Without another answer, the server closes the connection.
+        assertThatThrownBy(() -> endpoint.send("Scan", "", Bytes.utf8("{}")))
+                .isInstanceOf(RequestFailedException.class);
     }
 
     @Test

@@ -1,0 +1,140 @@
+package dev.gramme.cli.migration;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.api.MigrationResult;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.ItemChange;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.text.Units;
+import dev.gramme.protocol.migration.CopyPosition;
+import dev.gramme.protocol.migration.LiveCopy;
+import dev.gramme.tools.ProgressLine;
+import dev.gramme.tools.rest.LeasedPosition;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.Retries;
+import dev.gramme.tools.table.SourceTable;
+import dev.gramme.tools.table.TableClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.TimeUnit;
+
+/** Runs a {@link LiveCopy} into a table of this cluster, and shows its progress. */
+final class LiveMigration implements LiveCopy.Effects {
+    /** Lambda polls a shard equally often. */
+    private static final long MIN_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final ProgressLine line = new ProgressLine();
+    private final SourceTable source;
+    private final Table table;
+    private final TableClient target;
+    private final LeasedPosition saved;
+    private String progress = "reading the source";
+    private boolean mayBeWriting;
+
+    LiveMigration(SourceTable source, Table table, RestClient nodes, LeasedPosition saved, Duration giveUp) {
+        this.source = source;
+        this.table = table;
+        this.target = TableClient.at(nodes, table.name(), () -> Retries.within(giveUp), saved::check);
+        this.saved = saved;
+    }
+
+    MigrationResult run(boolean verifies) throws InterruptedException {
+        try {
+            CopyPosition end = follow();
+            mayBeWriting = false;
+            Comparison comparison = new Comparison(table, target);
+            long records = verifies ? compare(comparison, end) : end.scanned() + end.records();
+            return comparison.result(end.stream(), Instant.ofEpochMilli(end.listedMillis()), records);
+        } finally {
+            line.clear();
+            // After a failure, a node may still be at work on a write.
+            if (!mayBeWriting) {
+                saved.release();
+            }
+        }
+    }
+
+    private CopyPosition follow() throws InterruptedException {
+        CopyPosition start = saved.read().isEmpty()
+                ? LiveCopy.begin(source, target.count(1, count -> {}) == 0, wallMillis())
+                : CopyPositions.parse(saved.read());
+        if (start.isFinished()) {
+            System.err.println("the import of " + start.stream() + " has already ended, so nothing is written");
+            return start;
+        }
+        ObjectNode description = source.describe();
+        LiveCopy.checkTarget(table, Table.of(description).key());
+        LiveCopy copy = new LiveCopy(source, table.key().names(), this, start);
+        if (!saved.read().isEmpty()) {
+            System.err.println("continuing after " + Units.count(start.scanned(), "item") + " and "
+                    + Units.count(start.records(), "change"));
+        }
+        save(start);
+        mayBeWriting = true;
+        for (boolean hasAnnounced = false; ; ) {
+            long beganNanos = System.nanoTime();
+            copy.round();
+            if (copy.position().isFinished()) {
+                line.end("the source's stream has ended, and all its changes are applied");
+                return copy.position();
+            }
+            if (copy.position().segments().isEmpty() && !hasAnnounced) {
+                hasAnnounced = true;
+                line.end(
+                        "all items are copied. Once the lag is small, stop the writers and then disable the source's stream");
+            }
+            show(describe(copy, description.at("/Table/ItemCount").asLong()));
+            TimeUnit.NANOSECONDS.sleep(beganNanos + MIN_ROUND_NANOS - System.nanoTime());
+        }
+    }
+
+    /** @param estimate of the source's items, which may be hours old */
+    private static String describe(LiveCopy copy, long estimate) {
+        CopyPosition at = copy.position();
+        boolean isCopying = !at.segments().isEmpty();
+        return (isCopying ? "copying: " : "following: ") + at.scanned()
+                + (isCopying && estimate > at.scanned() ? " of about " + estimate : "") + " items, "
+                + Units.count(at.records(), "change") + ", lag " + Units.seconds(copy.lagMillis() / 1_000);
+    }
+
+    private void show(String text) {
+        progress = text;
+        line.show(text);
+    }
+
+    /** Returns the number of the source's items. */
+    private long compare(Comparison comparison, CopyPosition end) {
+        SortedMap<Integer, Item> segments = CopyPosition.first(end.stream(), 0).segments();
+        long compared = 0;
+        while (!segments.isEmpty()) {
+            show(compared + " items compared");
+            List<ItemChange> items = LiveCopy.scan(source, table.key().names(), this, segments);
+            Migration.inParallel(LiveCopy.batches(items), comparison::check, () -> {});
+            compared += items.size();
+        }
+        comparison.countOthers(line);
+        return compared;
+    }
+
+    @Override
+    public long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public void runAll(List<Runnable> tasks) {
+        Migration.inParallel(tasks, Runnable::run, () -> line.show(progress));
+    }
+
+    @Override
+    public void write(List<ItemChange> changes) {
+        target.write(changes);
+    }
+
+    @Override
+    public void save(CopyPosition position) {
+        saved.save(CopyPositions.text(position));
+    }
+}

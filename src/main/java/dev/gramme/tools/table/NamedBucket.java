@@ -1,0 +1,163 @@
+package dev.gramme.tools.table;
+
+import dev.gramme.api.Bucket;
+import dev.gramme.api.BucketList;
+import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.table.KeySchema;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.table.WireItems;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.rest.RestClient;
+import dev.gramme.tools.rest.RestClient.RequestFailedException;
+import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.rest.UnusableSettingException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bucket that a name on the command line stands for. A DynamoDB table is stored in a bucket with a generated name.
+ *
+ * @param table null unless the user has named a table
+ */
+public record NamedBucket(String bucket, @Nullable Table table) {
+    /** The names of tables can be longer. */
+    public static final int MAX_BUCKET_CHARACTERS = 64;
+
+    /**
+     * Returns the table of this name, unless there is none or a bucket of this name has values or properties.
+     *
+     * @param patience how long to wait for each node
+     */
+    public static NamedBucket of(String name, RestClient nodes, Duration patience) {
+        if (!isTable(name, nodes, patience) || isBucket(name, nodes)) {
+            return new NamedBucket(name, null);
+        }
+        return requireTable(name, nodes);
+    }
+
+    /** A node answers this from its memory, whereas a list of buckets asks every partition. */
+    private static boolean isTable(String name, RestClient nodes, Duration patience) {
+        if (!name.matches("[\\w.-]{3,255}")) {
+            return false;
+        }
+        Bytes body = Bytes.utf8("{\"TableName\":\"" + name + "\"}");
+        String target = TableClient.target("DescribeTimeToLive");
+        try {
+            return nodes.send(TableClient.PATH, patience, request -> TableClient.post(request, target, body))
+                            .statusCode()
+                    == 200;
+        } catch (RequestFailedException e) {
+            // The command's own request reports that, with the right exit status.
+            return false;
+        }
+    }
+
+    private static boolean isBucket(String name, RestClient nodes) {
+        if (name.length() > MAX_BUCKET_CHARACTERS) {
+            return false;
+        }
+        if (BucketProbe.hasValues(name, nodes).orElse(true)) {
+            return true;
+        }
+        Bucket bucket = nodes.bucket(name);
+        return BucketProperty.ALL.stream()
+                .map(BucketProperty::name)
+                .anyMatch(BucketProbe.withoutDefaults(bucket)::containsKey);
+    }
+
+    public static NamedBucket requireTable(String name, RestClient nodes) {
+        NamedBucket found = ofTable(name, nodes);
+        if (found == null) {
+            throw new RequestFailedException(
+                    "there is no table " + name + " that you may read. 'gramme ls' lists the tables", false);
+        }
+        return found;
+    }
+
+    /**
+     * Finds a table's bucket; null if there is no such table. Each creation of a table makes a bucket with the same
+     * prefix and a higher number, so the last one with a table definition counts.
+     */
+    public static @Nullable NamedBucket ofTable(String table, RestClient nodes) {
+        String prefix = TableBuckets.prefix(table);
+        List<BucketList.BucketSize> following = nodes.get(
+                        "/v1/buckets?after=" + RestPaths.encodeBucket(prefix), BucketList.class)
+                .buckets();
+        for (BucketList.BucketSize each : following.reversed()) {
+            String definition = each.bucket().startsWith(prefix)
+                    ? nodes.bucket(each.bucket()).table()
+                    : null;
+            if (definition != null) {
+                return new NamedBucket(each.bucket(), Table.parse(each.bucket(), definition));
+            }
+        }
+        return null;
+    }
+
+    /** Returns a key as the bucket stores it. For a table, the user writes it as in DynamoDB's JSON. */
+    public Bytes key(String text) {
+        return table == null ? Bytes.utf8(text) : Table.nameOf(value(table.key().hash(), text));
+    }
+
+    /** As {@link #key}, for a sort key. */
+    public Bytes sortKey(String text) {
+        return table != null && !text.isEmpty() && table.key().range() instanceof KeySchema.Attribute range
+                ? value(range, text).ordered()
+                : Bytes.utf8(text);
+    }
+
+    /** As {@link #key}, for the beginning of keys or of sort keys. */
+    public Bytes prefix(String text, boolean isOfSortKey) {
+        KeySchema.Attribute attribute = table == null
+                ? null
+                : isOfSortKey ? table.key().range() : table.key().hash();
+        if (attribute == null || text.isEmpty()) {
+            return Bytes.utf8(text);
+        }
+        if (attribute.type() == Value.Type.N) {
+            throw new UnusableSettingException(
+                    "the table's key " + attribute.name() + " is a number, so leave out --prefix");
+        }
+        return value(attribute, text).ordered();
+    }
+
+    private static Value.Scalar value(KeySchema.Attribute attribute, String text) {
+        try {
+            return (Value.Scalar)
+                    WireItems.value(TableClient.object().put(attribute.type().name(), text));
+        } catch (Refusal e) {
+            throw new UnusableSettingException("the table's key " + attribute.name() + " must be "
+                    + (attribute.type() == Value.Type.N ? "a number" : "in Base64") + ", not '" + text + "'");
+        }
+    }
+
+    /** Returns a stored value as the user sees it. Stored items only look like DynamoDB's JSON. */
+    public byte[] shown(byte[] value) {
+        return table == null
+                ? value
+                : WireItems.bytes(StoredItems.decode(Bytes.of(value))).array();
+    }
+
+    /** The inverse of {@link #shown}. */
+    public byte[] stored(byte[] value) {
+        try {
+            return table == null
+                    ? value
+                    : StoredItems.encode(WireItems.item(StoredItems.parse(Bytes.of(value))))
+                            .array();
+        } catch (Refusal e) {
+            throw new UnusableSettingException("a table takes only items in DynamoDB's JSON: " + e.getMessage());
+        }
+    }
+
+    /** Returns the name for messages. */
+    public String text() {
+        return table == null ? bucket : "table " + table.name();
+    }
+}
