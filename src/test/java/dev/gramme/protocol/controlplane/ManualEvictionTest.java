@@ -65,6 +65,14 @@ class ManualEvictionTest extends EvictionFixture {
     }
 
     @Test
+    void the_members_stay_witnesses_of_its_disk() {
+        evict();
+        cluster.restart(4);
+        run(3);
+        assertThat(cluster.marksOnDisk.get(node(1)).ofMembers()).containsKey(node(5));
+    }
+
+    @Test
     void a_replacement_ends_the_eviction() {
         evict();
         cluster.startToJoin(6, StoredAccessKeys.NONE.table());

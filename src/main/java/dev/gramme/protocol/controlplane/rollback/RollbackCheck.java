@@ -166,7 +166,7 @@ public final class RollbackCheck {
         if (topology.members().isEmpty()) {
             return;
         }
-        journal.retain(topology.members());
+        journal.retain(topology.membersAndEvicted());
         witnesses.keySet().retainAll(topology.members());
         topology.members().forEach(member -> witnesses.putIfAbsent(member, new MarkWitness()));
         witnesses.remove(self);

@@ -39,7 +39,7 @@ public final class PodsFollowTheirSize {
     }
 
     static boolean matches(Ring ring, int size) {
-        return ring.members().size() == size
+        return SimStatefulSet.PODS.wanted(size).stream().allMatch(ring::lists)
                 && ring.memberIds().stream().noneMatch(id -> SimStatefulSet.PODS.isSurplus(id, size));
     }
 
