@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
 import dev.gramme.protocol.message.StagedChange.Kind;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus.Stage;
+import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
 import dev.gramme.protocol.message.StagedChange.Kind;
 import java.util.List;
 import java.util.stream.IntStream;

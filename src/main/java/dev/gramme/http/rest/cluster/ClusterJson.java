@@ -13,7 +13,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.controlplane.admin.SiteStatus;
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
+import dev.gramme.protocol.controlplane.transition.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.runtime.beans.AntiEntropy;

@@ -3,7 +3,6 @@ package dev.gramme.protocol.controlplane.transition;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.controlplane.eviction.EvictionStatus;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.List;

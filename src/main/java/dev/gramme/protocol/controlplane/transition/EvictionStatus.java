@@ -1,4 +1,4 @@
-package dev.gramme.protocol.controlplane.eviction;
+package dev.gramme.protocol.controlplane.transition;
 
 import dev.gramme.model.ring.NodeId;
 
