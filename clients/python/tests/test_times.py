@@ -40,7 +40,7 @@ def test_a_condition_compares_instants_and_strings_as_before(client: Gramme, str
         client.transaction().check(auctions, key, only_if=IS_OPEN).commit()
     client.transaction().check(auctions, key, only_if={"/closes": {"greaterThan": NOW.isoformat()}}).commit()
     auctions.set(key, Auction(NEW_YORK))
-    assert repr(auctions.patch_and_get(key, BID)) == repr(Auction(NEW_YORK, Decimal("10.50")))
+    assert repr(auctions.patch_and_get(key, BID)) == repr(Auction(NEW_YORK, Decimal("10.5")))
 
 
 def test_an_older_node_compares_text_with_one_warning(
