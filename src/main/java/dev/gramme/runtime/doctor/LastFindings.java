@@ -119,7 +119,10 @@ public final class LastFindings {
                     boolean isAway = AWAY.contains(finding.rule())
                             && !present.contains(finding.nodes().getFirst());
                     String last = isAway ? textOf(finding.nodes().getFirst()) : "";
-                    return finding.advice() + (last.isEmpty() ? "" : " Its last findings may show the cause: " + last);
+                    return (last.isEmpty()
+                                    ? ""
+                                    : "Its last findings may be the cause, so fix them first. " + last + " ")
+                            + finding.advice();
                 }));
     }
 

@@ -33,8 +33,11 @@ final class LinkMap {
     private static final int MIN_PINGS = Vitals.WINDOW_SECONDS / 2;
     private static final int MAX_FINDINGS = 3;
 
-    /** Waiting for a CPU does not explain a longer typical round trip. */
-    private static final int MAX_SCHEDULING_MILLIS = 150;
+    /** A CPU shortage does not explain a round trip that would be this long without it. */
+    private static final int MAX_SCHEDULING_MILLIS = 100;
+
+    /** Per second. A starved node has a few queued messages on any link. */
+    private static final int MIN_SATURATED_BYTES = 64 << 10;
 
     /** The connection that one node opens to another. */
     record Link(String from, String to, PeerView view) {
@@ -138,7 +141,7 @@ final class LinkMap {
 
     /** The end that has lost so much time itself that its late pings say nothing about the network. */
     private Optional<Starved> starvedEnd(Link link) {
-        if (link.view.downSeconds() > 0 || link.view.saturatedBytesPerSecond() > 0) {
+        if (link.view.downSeconds() > 0 || link.view.saturatedBytesPerSecond() > MIN_SATURATED_BYTES) {
             return Optional.empty();
         }
         List<Starved> ends = new ArrayList<>();
@@ -147,7 +150,7 @@ final class LinkMap {
                 measured.delays().stream()
                         .filter(Vitals.Delay::holdsUpPings)
                         .forEach(delay -> ends.add(new Starved(end, delay)));
-                if (excessMillis(link.view) < MAX_SCHEDULING_MILLIS) {
+                if (excessMillis(link.view) * (1 - own.cpuWaitShare()) < MAX_SCHEDULING_MILLIS) {
                     ends.add(new Starved(end, own.cpuWait()));
                 }
             }

@@ -238,9 +238,9 @@ class SymptomsTest {
     void waiting_for_a_cpu_is_no_finding_but_explains_somewhat_slow_pings() {
         cluster.cpuWaitShare = 0.8;
         assertThat(titles()).isEmpty();
-        set("n1>n2", new PeerView(40, 0.2, 0, 0, null, 0, 0, 20, 0));
+        set("n1>n2", new PeerView(170, 0.8, 0, 0, null, 0, 0, 20, 12_000));
         assertThat(titles()).containsExactly("n2 is degraded: it waited for a CPU 80% of the time");
-        set("n1>n2", SLOW);
+        set("n1>n2", new PeerView(900, 1, 0, 0, null, 0, 0, 20, 0));
         assertThat(cluster.findings()).map(Finding::rule).containsExactly("bad-link");
     }
 }
