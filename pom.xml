@@ -217,9 +217,10 @@
       </exclusions>
     </dependency>
     <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version><scope>test</scope></dependency>
-    <!-- For the tests of the console in Chromium. -->
+    <!-- For the test of the events that gramme watch posts. -->
     <dependency><groupId>com.amazonaws</groupId><artifactId>aws-lambda-java-events</artifactId><version>3.16.1</version><scope>test</scope></dependency>
     <dependency><groupId>com.amazonaws</groupId><artifactId>aws-lambda-java-serialization</artifactId><version>1.4.1</version><scope>test</scope></dependency>
+    <!-- For the tests of the console in Chromium. -->
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>4.55.0</version><scope>test</scope></dependency>
   </dependencies>
 

@@ -12,35 +12,45 @@ import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.LeasedPosition;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.Retries;
+import dev.gramme.tools.table.NamedBucket;
 import dev.gramme.tools.table.SourceTable;
 import dev.gramme.tools.table.TableClient;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Runs a {@link LiveCopy} into a table of this cluster, and shows its progress. */
 final class LiveMigration implements LiveCopy.Effects {
     /** Lambda polls a shard equally often. */
     private static final long MIN_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    private static final int STALE_SECONDS = 3;
+
     private final ProgressLine line = new ProgressLine();
     private final SourceTable source;
     private final Table table;
     private final TableClient target;
     private final LeasedPosition saved;
+    private final BooleanSupplier isTargetDeleted;
+    private long shownNanos = System.nanoTime();
     private String progress = "reading the source";
     private boolean mayBeWriting;
 
-    LiveMigration(SourceTable source, Table table, RestClient nodes, LeasedPosition saved, Duration giveUp) {
+    LiveMigration(SourceTable source, NamedBucket into, RestClient nodes, LeasedPosition saved, Duration giveUp) {
         this.source = source;
-        this.table = table;
+        this.table = Objects.requireNonNull(into.table());
+        this.isTargetDeleted = () ->
+                Retries.within(giveUp).run(() -> nodes.bucket(into.bucket())).table() == null;
         this.target = TableClient.at(nodes, table.name(), () -> Retries.within(giveUp), saved::check);
         this.saved = saved;
     }
 
-    MigrationResult run(boolean verifies) throws InterruptedException {
+    MigrationResult run(boolean verifies) throws IOException, InterruptedException {
         try {
             CopyPosition end = follow();
             mayBeWriting = false;
@@ -56,17 +66,17 @@ final class LiveMigration implements LiveCopy.Effects {
         }
     }
 
-    private CopyPosition follow() throws InterruptedException {
+    private CopyPosition follow() throws IOException, InterruptedException {
         CopyPosition start = saved.read().isEmpty()
                 ? LiveCopy.begin(source, target.count(1, count -> {}) == 0, wallMillis())
                 : CopyPositions.parse(saved.read());
+        LiveCopy copy = new LiveCopy(source, table.key().names(), this, start);
         if (start.isFinished()) {
             System.err.println("the import of " + start.stream() + " has already ended, so nothing is written");
             return start;
         }
         ObjectNode description = source.describe();
         LiveCopy.checkTarget(table, Table.of(description).key());
-        LiveCopy copy = new LiveCopy(source, table.key().names(), this, start);
         if (!saved.read().isEmpty()) {
             System.err.println("continuing after " + Units.count(start.scanned(), "item") + " and "
                     + Units.count(start.records(), "change"));
@@ -76,6 +86,10 @@ final class LiveMigration implements LiveCopy.Effects {
         for (boolean hasAnnounced = false; ; ) {
             long beganNanos = System.nanoTime();
             copy.round();
+            // The writes name the table, so they would go on into a new one, which lacks the items copied so far.
+            if (isTargetDeleted.getAsBoolean()) {
+                throw new IOException("table " + table.name() + " was deleted during the import");
+            }
             if (copy.position().isFinished()) {
                 line.end("the source's stream has ended, and all its changes are applied");
                 return copy.position();
@@ -101,6 +115,7 @@ final class LiveMigration implements LiveCopy.Effects {
 
     private void show(String text) {
         progress = text;
+        shownNanos = System.nanoTime();
         line.show(text);
     }
 
@@ -125,7 +140,11 @@ final class LiveMigration implements LiveCopy.Effects {
 
     @Override
     public void runAll(List<Runnable> tasks) {
-        Migration.inParallel(tasks, Runnable::run, () -> line.show(progress));
+        Migration.inParallel(tasks, Runnable::run, () -> {
+            // While a side does not answer, the last lag must not pass for the current one.
+            long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - shownNanos);
+            line.show(progress + (seconds < STALE_SECONDS ? "" : ", as of " + Units.seconds(seconds) + " ago"));
+        });
     }
 
     @Override

@@ -110,7 +110,7 @@ public final class MigrationFlags {
                 SourceTable source = follow.open(giveUp);
                 try (LeasedPosition saved =
                         LeasedPosition.acquire(nodes, SavedPosition.BUCKET, target.bucket() + "/follow", giveUp)) {
-                    return new LiveMigration(source, table, nodes, saved, giveUp).run(verify);
+                    return new LiveMigration(source, target, nodes, saved, giveUp).run(verify);
                 }
             }
             TableClient client = TableClient.at(nodes, table.name(), () -> Retries.within(giveUp));

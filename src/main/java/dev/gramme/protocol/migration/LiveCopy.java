@@ -64,9 +64,7 @@ public final class LiveCopy {
         this.position = position;
         this.listedMillis = position.listedMillis();
         position.shards().forEach((id, at) -> cursors.put(id, new ShardCursor(id, at)));
-        if (!position.hasStreamEnded()) {
-            requireSameStream();
-        }
+        requireSameStream();
     }
 
     /** Returns the position of a new copy, which must be saved before the first round. */
@@ -187,7 +185,11 @@ public final class LiveCopy {
     private void requireSameStream() {
         String latest = source.latestStream();
         if (!latest.isEmpty() && !latest.equals(position.stream())) {
-            throw mustStartOver("the copy follows " + position.stream() + ", but the source's stream is now " + latest);
+            String streams = position.stream() + ", but the source's stream is now " + latest;
+            // After the cut-over, nobody should be told to delete the table.
+            throw position.isFinished()
+                    ? new UnsafeException("it is a finished copy of " + streams + ". Import that into a new table")
+                    : mustStartOver("the copy follows " + streams);
         }
     }
 

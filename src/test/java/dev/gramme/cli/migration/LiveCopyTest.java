@@ -188,6 +188,16 @@ class LiveCopyTest {
     }
 
     @Test
+    void a_finished_rehearsal_does_not_pass_for_a_copy_of_the_next_stream() {
+        Command command = new Command(1);
+        command.cutOver();
+        command.aws.stream = "second";
+        command.copy = null;
+
+        assertThatThrownBy(() -> command.rounds(1)).hasMessageContaining("is a finished copy");
+    }
+
+    @Test
     void a_stream_that_has_lost_recent_records_stops_the_copy() {
         Command command = new Command(1);
         command.aws.rollsOver = false;

@@ -119,6 +119,21 @@ class LiveMigrationIT {
     }
 
     @Test
+    void the_import_stops_when_its_table_is_deleted() throws Exception {
+        try (TestCluster cluster = cluster("deleted")) {
+            DynamoDbClient sdk = DynamoDb.at(cluster.node(1), "any", "any");
+            create(cluster, sdk, 1);
+            String url = cluster.node(1).url();
+            Process command = begin("import --table copy --follow orders --source-endpoint " + url + " -u " + url);
+            until(command, () -> log(command).contains("all items are copied"));
+            sdk.deleteTable(table -> table.tableName("copy"));
+            sdk.createTable(DynamoDb.simpleTable("copy").build());
+
+            assertThat(awaitStatus(command, 4)).contains("was deleted during the import");
+        }
+    }
+
+    @Test
     void of_two_watchers_one_delivers_and_the_other_continues_where_it_stops() throws Exception {
         try (TestCluster cluster = cluster("watched");
                 FakeNode handler = new FakeNode()) {
