@@ -114,10 +114,10 @@ public final class OperationOutcomes {
         tally.addFailure(Objects.requireNonNull(problem.explained()), "", "", System.nanoTime());
     }
 
-    /** The console tries out what its user may do, and commands ask its route whether a name is a table. */
+    /** The console tries out what its user may do, and a command follows its lookup with the real request. */
     private static boolean isFromConsole(RoutingContext http) {
         return "gramme-console".equals(http.request().getHeader("X-Requested-With"))
-                || KeyPathFilter.uri(http).equals(Routes.TABLES_OF_CONSOLE);
+                || KeyPathFilter.uri(http).startsWith(Routes.TABLE_BY_NAME);
     }
 
     private List<String> bucketsOf(RoutingContext http, @Nullable String used) {

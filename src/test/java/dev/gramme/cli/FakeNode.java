@@ -47,6 +47,9 @@ public final class FakeNode implements AutoCloseable {
     /** Whether {@link #batches} also gets the PUT of a value, for clients that choose the form by their load. */
     public volatile boolean takesPutsAsBatches;
 
+    /** Answers a command that asks whether a name is that of a table. By default, it does so like version 0.7. */
+    public volatile Reply tableLookup = Reply.of(404, "");
+
     public record Asked(String method, String uri, Headers headers, String body) {
         public String header(String name) {
             return headers.getFirst(name);
@@ -127,9 +130,8 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private Reply route(Asked request) {
-        if (request.uri().equals("/console/dynamodb")) {
-            // Commands ask whether a name is that of a table.
-            return Reply.of(400, "");
+        if (request.uri().startsWith("/console/table?")) {
+            return tableLookup;
         }
         if (takesPutsAsBatches
                 && request.method().equals("PUT")

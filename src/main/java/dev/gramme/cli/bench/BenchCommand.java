@@ -3,6 +3,7 @@ package dev.gramme.cli.bench;
 import dev.gramme.api.BenchReport;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
+import dev.gramme.cli.NoTableFlag;
 import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.TextTable;
@@ -51,6 +52,9 @@ public final class BenchCommand extends ClientCommand {
             description =
                     "Bucket to write to. Its conflict policy is set to last-write-wins (default: ${DEFAULT-VALUE}).")
     private String bucket = "";
+
+    @Mixin
+    private NoTableFlag noTable = new NoTableFlag();
 
     @Option(
             names = "--reads",
@@ -134,6 +138,7 @@ public final class BenchCommand extends ClientCommand {
     @Override
     public Integer call() throws InterruptedException {
         BenchPlan plan = plan();
+        noTable.check(bucket, restClient, "Choose another --bucket");
         if (latencyLog == null) {
             return run(plan, null);
         }

@@ -1,6 +1,5 @@
 package dev.gramme.cli.bulk;
 
-import dev.gramme.api.ImportResult;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.LocationFlags;
@@ -9,7 +8,6 @@ import dev.gramme.cli.bulk.EntryWrite.OtherValues;
 import dev.gramme.cli.migration.MigrationFlags;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.table.Table;
-import dev.gramme.model.text.Units;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.input.AmbiguousQuotesException;
@@ -181,10 +179,7 @@ public final class ImportCommand extends ClientCommand {
                 isFile || !(skipBadRows || keepSiblings || progressFile != null),
                 "a whole table is imported exactly, so it takes none of --skip-bad-rows, --progress-file and --keep-siblings");
         Duration giveUp = Duration.ofSeconds(giveUpSeconds);
-        if (importTarget.isTable()) {
-            migration.create(importTarget.tableName(), restClient, giveUp);
-        }
-        NamedBucket found = importTarget.find(restClient);
+        NamedBucket found = importTarget.find(restClient, migration, giveUp);
         bucket = found.bucket();
         table = found.table();
         return isFile
@@ -221,7 +216,9 @@ public final class ImportCommand extends ClientCommand {
                     progress);
             String failure = run(task, progress, total);
             if (failure == null) {
-                return done(progress, records.skippedRecords(), omissions, input);
+                progress.deleteFile();
+                return new ImportReport(bucket, keepSiblings, output)
+                        .print(progress, records.skippedRecords(), omissions, input);
             }
             System.err.println("gramme: " + failure);
             saveAndExplain(progress);
@@ -250,49 +247,6 @@ public final class ImportCommand extends ClientCommand {
             ExportedProperties.in(text.head()).applyTo(bucket, restClient);
         }
         return () -> checks.apply(reader.next());
-    }
-
-    private int done(ImportProgress progress, long skipped, Omissions omissions, Input input) throws IOException {
-        progress.deleteFile();
-        ImportResult result = progress.result(bucket, skipped);
-        report(omissions.blankRows(), "blank row was", "blank rows were", "skipped");
-        report(
-                omissions.trimmedCells(),
-                "cell was",
-                "cells were",
-                "trimmed, first on line " + omissions.firstTrimmedLine()
-                        + ". To keep the spaces around unquoted cells, import again with --keep-spaces");
-        if (!omissions.unknownFields().isEmpty()) {
-            System.err.println("unknown fields were left out: " + String.join(", ", omissions.unknownFields()));
-        }
-        report(skipped, "record was", "records were", "skipped");
-        report(result.expired(), "record has", "records have", "expired already");
-        report(
-                progress.skippedBefore(),
-                "record was",
-                "records were",
-                "left out before the interruption: expired, too large, or with other values at the key");
-        report(
-                result.kept(),
-                "key has",
-                "keys have",
-                "other values now, which were kept. To replace them, import again with --overwrite");
-        System.err.print(progress.repeated().describe(!keepSiblings));
-        if (progress.acknowledged() + result.kept() + result.expired() == 0) {
-            boolean empty = omissions.blankRows() + skipped + progress.done() == 0;
-            System.err.println(input.name() + (empty ? " is empty" : " contains no records") + ": nothing was written");
-            output.print(result);
-            return empty ? ExitStatus.OK : ExitStatus.FAILED;
-        }
-        report(result.upToDate(), "record was", "records were", "already up to date");
-        output.print(result, Units.count(result.records(), "record is", "records are") + " in bucket " + bucket + "\n");
-        return ExitStatus.OK;
-    }
-
-    private static void report(long count, String one, String several, String rest) {
-        if (count > 0) {
-            System.err.println(Units.count(count, one, several) + " " + rest);
-        }
     }
 
     /** Runs the import with a progress bar. Returns the error that stopped it, or null on success. */

@@ -1,10 +1,14 @@
 package dev.gramme.cli.bulk;
 
+import dev.gramme.cli.NoTableFlag;
+import dev.gramme.cli.migration.MigrationFlags;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.table.NamedBucket;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -25,16 +29,16 @@ final class ImportTarget {
                     "DynamoDB table to write to. The input must come from a DynamoDB export or from gramme export.")
     private @Nullable String table;
 
-    String tableName() {
-        return Objects.requireNonNull(table);
-    }
+    @Mixin
+    private NoTableFlag noTable = new NoTableFlag();
 
     boolean isTable() {
         return table != null;
     }
 
-    NamedBucket find(RestClient nodes) throws IOException {
+    NamedBucket find(RestClient nodes, MigrationFlags migration, Duration giveUp) throws IOException {
         if (bucket != null && table == null) {
+            noTable.check(bucket, nodes, "Use --table instead of --bucket");
             return new NamedBucket(bucket, null);
         }
         if (bucket != null || table == null) {
@@ -44,6 +48,7 @@ final class ImportTarget {
                             ? "Missing required option: '--bucket=BUCKET'"
                             : "Give --bucket or --table, not both.");
         }
+        migration.create(table, nodes, giveUp);
         NamedBucket found = NamedBucket.ofTable(table, nodes);
         if (found == null) {
             throw new IOException("there is no table " + table

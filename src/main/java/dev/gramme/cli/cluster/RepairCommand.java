@@ -5,13 +5,13 @@ import dev.gramme.api.cluster.RepairSums;
 import dev.gramme.api.cluster.Repairs;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
+import dev.gramme.cli.TableFlag;
 import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RingMembers;
-import dev.gramme.tools.table.NamedBucket;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -60,6 +61,9 @@ public final class RepairCommand extends ClientCommand {
             description = "With --now: repair only keys of this bucket or table.")
     private @Nullable String bucket;
 
+    @Mixin
+    private TableFlag tableFlag = new TableFlag();
+
     @Option(
             names = {"-w", "--watch"},
             description = "Show the progress until the repair is complete.")
@@ -93,8 +97,7 @@ public final class RepairCommand extends ClientCommand {
     public Integer call() throws InterruptedException {
         require(bucket == null || now, "--bucket requires --now");
         if (bucket != null) {
-            bucket = NamedBucket.of(bucket, restClient, RestClient.DEFAULT_PATIENCE)
-                    .bucket();
+            bucket = tableFlag.forReading(bucket, restClient).bucket();
         }
         if (nodeAlone) {
             nodes.add(new Node("the node", restClient));

@@ -69,7 +69,7 @@ public final class PutCommand extends WriteCommand {
     @Override
     public Integer call() throws IOException {
         byte[] given = body();
-        NamedBucket bucket = key.forWriting(restClient, flags.patience());
+        NamedBucket bucket = target(key);
         byte[] body = bucket.stored(given);
         return send(key, bucket, "written", request -> {
             if (ttl != null) {

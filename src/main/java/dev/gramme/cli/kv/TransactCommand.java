@@ -1,9 +1,11 @@
 package dev.gramme.cli.kv;
 
+import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.LocationFlags;
 import dev.gramme.tools.input.Input;
 import dev.gramme.tools.input.OperationsFile;
 import dev.gramme.tools.location.Address;
+import dev.gramme.tools.table.NamedBucket;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.charset.Charset;
@@ -42,7 +44,7 @@ public final class TransactCommand extends WriteCommand {
     @Override
     public Integer call() throws IOException {
         byte[] operations = OperationsFile.read(Input.of(new Address(file.toString()), new LocationFlags()), encoding);
-        return send(
+        int status = send(
                 "/v1/transactions",
                 request -> request.header("Content-Type", "application/json")
                         .POST(HttpRequest.BodyPublishers.ofByteArray(operations)),
@@ -50,5 +52,15 @@ public final class TransactCommand extends WriteCommand {
                     System.out.println(new String(response.body(), StandardCharsets.UTF_8).strip());
                     System.err.println("committed");
                 });
+        if (status == ExitStatus.FAILED) {
+            OperationsFile.buckets(operations).stream()
+                    .filter(name -> NamedBucket.isOnlyTable(name, restClient))
+                    .findFirst()
+                    .ifPresent(
+                            name -> System.err.println(
+                                    "gramme: " + name
+                                            + " is a DynamoDB table, not a bucket. Use TransactWriteItems or TransactGetItems instead"));
+        }
+        return status;
     }
 }

@@ -13,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -57,9 +58,24 @@ abstract class WriteCommand extends ClientCommand {
         return request.header("Idempotency-Key", idempotencyKey());
     }
 
+    NamedBucket target(KeyArguments key) {
+        return target(() -> key.forWriting(restClient, flags.patience()));
+    }
+
+    /** With {@code --json}, a failed lookup is reported like any other failed write. */
+    NamedBucket target(Supplier<NamedBucket> lookUp) {
+        try {
+            return lookUp.get();
+        } catch (RestClient.RequestFailedException e) {
+            idempotencyKey();
+            failed(false);
+            throw e;
+        }
+    }
+
     /** Sends the write, reports its outcome and returns the exit status. */
     int send(KeyArguments key, String done, UnaryOperator<HttpRequest.Builder> request) {
-        return send(key, key.forWriting(restClient, flags.patience()), done, request);
+        return send(key, target(key), done, request);
     }
 
     int send(KeyArguments key, NamedBucket bucket, String done, UnaryOperator<HttpRequest.Builder> request) {

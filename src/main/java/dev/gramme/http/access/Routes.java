@@ -18,6 +18,9 @@ public final class Routes {
     /** DynamoDB's API with the credentials of the REST API, because the console's user has no AWS secret. */
     public static final String TABLES_OF_CONSOLE = "/console/dynamodb";
 
+    /** Tells the commands which bucket holds a table. Nodes before 0.8 answer 404, and audit nothing. */
+    public static final String TABLE_BY_NAME = "/console/table";
+
     static final String WHOAMI = "/v1/whoami";
 
     /**
@@ -141,6 +144,7 @@ public final class Routes {
         declare("/v1/echo", Map.of("GET", Need.ANY_KEY));
         // Each operation checks the permissions for its table.
         declare(TABLES_OF_CONSOLE, Map.of("POST", Need.ANY_KEY));
+        declare(TABLE_BY_NAME, Map.of("GET", Need.ANY_KEY));
 
         // The console's static files are public. The API requests that it makes need an access key as usual.
         for (String path : List.of("/console", "/console/**", "/_static/lit-html/**", "/webjars/uplot/**")) {

@@ -8,6 +8,7 @@ import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.OperationOutcomes;
 import dev.gramme.http.ProblemKind;
+import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
 import dev.gramme.http.RequestRunner;
@@ -26,7 +27,9 @@ import dev.gramme.model.table.RequestTypes;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.UsedTables;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.query.StoredTable;
 import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
 import io.smallrye.mutiny.Uni;
@@ -98,12 +101,34 @@ public class Endpoint {
     void addRoute(@Observes Router router) {
         router.post("/").handler(this::handle);
         router.post(Routes.TABLES_OF_CONSOLE).handler(this::handle);
+        router.get(Routes.TABLE_BY_NAME).handler(this::lookUp);
         if (isOn) {
             router.get("/")
                     .handler(http -> http.response()
                             .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain")
                             .end("healthy: " + Signature.hostOf(http.request())));
         }
+    }
+
+    /** Precedes the requests of most commands, so it counts toward no metric or rate limit, and asks no other node. */
+    private void lookUp(RoutingContext http) {
+        String name = http.queryParam("name").stream().findFirst().orElse("");
+        ObjectNode answer = Replies.object();
+        try {
+            if (Call.maySee(Client.of(http), name) && tables.find(name) instanceof StoredTable found) {
+                answer.put("bucket", found.bucket().bucket())
+                        .put(
+                                "table",
+                                StoredItems.bytes(found.table().definition()).text());
+            }
+        } catch (NotReadyException starting) {
+            ProblemReply.send(starting, http);
+            return;
+        }
+        http.response()
+                .putHeader(HttpHeaders.CONTENT_TYPE, "application/json")
+                .putHeader(HttpHeaders.CACHE_CONTROL, "no-store")
+                .end(StoredItems.bytes(answer).text());
     }
 
     private void handle(RoutingContext http) {

@@ -5,7 +5,9 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,22 @@ public final class OperationsFile {
             }
             return body.toString().getBytes(StandardCharsets.UTF_8);
         }
+    }
+
+    /** Returns the buckets that the operations in a body name. */
+    public static Set<String> buckets(byte[] body) throws IOException {
+        Set<String> buckets = new TreeSet<>();
+        int depth = body[0] == '[' ? 2 : 1;
+        try (JsonParser parser = JsonKeyValue.JSON.createParser(new String(body, StandardCharsets.UTF_8))) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token == JsonToken.VALUE_STRING
+                        && parser.getParsingContext().getNestingDepth() == depth
+                        && "bucket".equals(parser.currentName())) {
+                    buckets.add(parser.getText());
+                }
+            }
+        }
+        return buckets;
     }
 
     private static void addOperations(JsonParser parser, StringJoiner body) throws IOException {

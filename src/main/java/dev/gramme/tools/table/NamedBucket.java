@@ -1,6 +1,6 @@
 package dev.gramme.tools.table;
 
-import dev.gramme.api.Bucket;
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.api.BucketList;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.table.KeySchema;
@@ -12,12 +12,15 @@ import dev.gramme.model.table.Value;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.rest.ErrorStatusException;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestClient.RequestFailedException;
 import dev.gramme.tools.rest.RestPaths;
 import dev.gramme.tools.rest.UnusableSettingException;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,42 +36,57 @@ public record NamedBucket(String bucket, @Nullable Table table) {
      * Returns the table of this name, unless there is none or a bucket of this name has values or properties.
      *
      * @param patience how long to wait for each node
+     * @throws RequestFailedException if that can't be found out
      */
     public static NamedBucket of(String name, RestClient nodes, Duration patience) {
-        if (!isTable(name, nodes, patience) || isBucket(name, nodes)) {
-            return new NamedBucket(name, null);
-        }
-        return requireTable(name, nodes);
+        NamedBucket found = lookUp(name, nodes, patience, () -> null);
+        return found == null || isBucket(name, nodes) ? new NamedBucket(name, null) : found;
     }
 
-    /** A node answers this from its memory, whereas a list of buckets asks every partition. */
-    private static boolean isTable(String name, RestClient nodes, Duration patience) {
-        if (!name.matches("[\\w.-]{3,255}")) {
-            return false;
-        }
-        Bytes body = Bytes.utf8("{\"TableName\":\"" + name + "\"}");
-        String target = TableClient.target("DescribeTimeToLive");
+    /** Whether a name that the user has called a bucket is certainly that of a table instead. */
+    public static boolean isOnlyTable(String name, RestClient nodes) {
         try {
-            return nodes.send(TableClient.PATH, patience, request -> TableClient.post(request, target, body))
-                            .statusCode()
-                    == 200;
-        } catch (RequestFailedException e) {
-            // The command's own request reports that, with the right exit status.
+            return of(name, nodes, RestClient.DEFAULT_PATIENCE).table != null;
+        } catch (RequestFailedException unknown) {
             return false;
         }
+    }
+
+    /** @param otherwise answers if a node before 0.8, or a proxy, refuses the route */
+    private static @Nullable NamedBucket lookUp(
+            String name, RestClient nodes, Duration patience, Supplier<@Nullable NamedBucket> otherwise) {
+        if (!name.matches("[\\w.-]{3,255}")) {
+            return null;
+        }
+        HttpResponse<byte[]> answer = nodes.send("/console/table?name=" + name, patience, get -> get);
+        if (ErrorStatusException.mayPass(answer.statusCode())) {
+            throw new ErrorStatusException(answer);
+        }
+        if (answer.statusCode() != 200) {
+            return otherwise.get();
+        }
+        JsonNode json = StoredItems.parse(Bytes.of(answer.body()));
+        String bucket = json.path("bucket").asText();
+        return json.has("table")
+                ? new NamedBucket(bucket, Table.parse(bucket, json.path("table").asText()))
+                : null;
     }
 
     private static boolean isBucket(String name, RestClient nodes) {
         if (name.length() > MAX_BUCKET_CHARACTERS) {
             return false;
         }
-        if (BucketProbe.hasValues(name, nodes).orElse(true)) {
-            return true;
+        try {
+            return BucketProperty.ALL.stream()
+                            .map(BucketProperty::name)
+                            .anyMatch(BucketProbe.withoutDefaults(nodes.bucket(name))::containsKey)
+                    || !BucketProbe.isEmpty(name, nodes);
+        } catch (RequestFailedException e) {
+            throw new RequestFailedException(
+                    name + " is a table, and perhaps also a bucket. Add --table or --no-table, because the bucket"
+                            + " can't be listed: " + e.getMessage(),
+                    false);
         }
-        Bucket bucket = nodes.bucket(name);
-        return BucketProperty.ALL.stream()
-                .map(BucketProperty::name)
-                .anyMatch(BucketProbe.withoutDefaults(bucket)::containsKey);
     }
 
     public static NamedBucket requireTable(String name, RestClient nodes) {
@@ -80,11 +98,13 @@ public record NamedBucket(String bucket, @Nullable Table table) {
         return found;
     }
 
-    /**
-     * Finds a table's bucket; null if there is no such table. Each creation of a table makes a bucket with the same
-     * prefix and a higher number, so the last one with a table definition counts.
-     */
+    /** Finds a table's bucket; null if there is no such table. */
     public static @Nullable NamedBucket ofTable(String table, RestClient nodes) {
+        return lookUp(table, nodes, RestClient.DEFAULT_PATIENCE, () -> inListing(table, nodes));
+    }
+
+    /** Needs the permission to read all buckets. Each creation of a table makes a bucket with a higher number. */
+    private static @Nullable NamedBucket inListing(String table, RestClient nodes) {
         String prefix = TableBuckets.prefix(table);
         List<BucketList.BucketSize> following = nodes.get(
                         "/v1/buckets?after=" + RestPaths.encodeBucket(prefix), BucketList.class)

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
  */
 public final class TableClient {
     /** Takes the credentials of the REST API instead of an AWS signature. */
-    static final String PATH = "/console/dynamodb";
+    private static final String PATH = "/console/dynamodb";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final Set<String> OF_STREAMS = Set.of("DescribeStream", "GetShardIterator", "GetRecords");
@@ -100,7 +100,9 @@ public final class TableClient {
         Transport transport = (target, id, body) -> {
             HttpResponse<byte[]> answer = nodes.send(PATH, turn.getAndIncrement(), TIMEOUT, request -> {
                         guard.run();
-                        return post(request, target, body).header("amz-sdk-invocation-id", id);
+                        return request.header("X-Amz-Target", target)
+                                .header("amz-sdk-invocation-id", id)
+                                .POST(HttpRequest.BodyPublishers.ofByteArray(body.array()));
                     })
                     .response();
             return new Answer(answer.statusCode(), Bytes.of(answer.body()));
@@ -108,11 +110,7 @@ public final class TableClient {
         return new TableClient(transport, table, "table " + table, retries);
     }
 
-    static HttpRequest.Builder post(HttpRequest.Builder request, String target, Bytes body) {
-        return request.header("X-Amz-Target", target).POST(HttpRequest.BodyPublishers.ofByteArray(body.array()));
-    }
-
-    static String target(String operation) {
+    private static String target(String operation) {
         return (OF_STREAMS.contains(operation) ? "DynamoDBStreams" : "DynamoDB") + "_20120810." + operation;
     }
 

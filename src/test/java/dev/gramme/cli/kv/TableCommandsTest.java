@@ -13,7 +13,10 @@ import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
+import dev.gramme.http.Client;
 import dev.gramme.http.RestServer;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.Permission;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.rest.Retries;
@@ -22,6 +25,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -133,6 +137,57 @@ class TableCommandsTest {
 
         assertThat(out("ls both")).isEmpty();
         assertThat(out("ls both --table")).hasLineCount(3);
+    }
+
+    @Test
+    void commands_for_buckets_say_that_a_name_is_a_table(@TempDir Path directory) throws IOException {
+        create("hidden");
+        Path keys = Files.writeString(directory.resolve("keys.csv"), "key,value\nk,v\n");
+        Path get = Files.writeString(directory.resolve("get"), "{\"op\":\"get\",\"bucket\":\"hidden\",\"key\":\"k\"}");
+        for (String command : List.of("import --bucket hidden " + keys, "bench --bucket hidden", "transact " + get)) {
+            assertThat(run(command, 4).err()).contains("hidden is a DynamoDB table");
+        }
+
+        out("import --bucket hidden --no-table " + keys);
+        assertThat(out("ls hidden")).isEqualTo("k\n");
+    }
+
+    @Test
+    void a_key_for_one_table_finds_that_table_and_learns_of_no_other() {
+        create("mine");
+        create("theirs");
+        out("bucket set gramme-watches --consistency strong");
+        try {
+            useKey(List.of(Permission.READ, Permission.WRITE), "mine", "gramme-watches");
+            assertThat(out("watch mine --name own --after start --count 3")).hasLineCount(3);
+            assertThat(out("export mine")).contains("AP8=");
+            assertThat(run("ls theirs --table", 4).err()).contains("there is no table");
+
+            useKey(List.of(Permission.WRITE), "mine");
+            assertThat(run("delete mine AP8=", 4).err()).contains("Add --table or --no-table");
+            out("delete mine AP8= --sort 1 --table");
+        } finally {
+            server.client = null;
+        }
+        assertThat(out("ls mine")).hasLineCount(2);
+    }
+
+    private static void useKey(List<Permission> permissions, String... buckets) {
+        server.client = Client.ofKeys(List.of(new Grant("app", permissions, List.of(buckets))), System.nanoTime());
+    }
+
+    @Test
+    void a_failed_lookup_does_not_turn_a_table_into_an_empty_bucket() throws IOException {
+        for (Reply failure : List.of(Reply.lost(), Reply.of(503, ""))) {
+            try (FakeNode node = new FakeNode()) {
+                node.tableLookup = failure;
+                Run run = Terminal.run("delete", "orders", "k", "--json", "-u", node.url());
+
+                assertThat(run.status()).isEqualTo(4);
+                assertThat(run.out()).contains("failed");
+                assertThat(node.asked).isEmpty();
+            }
+        }
     }
 
     /** Converts events and responses as Lambda's runtime for Java does. */

@@ -193,6 +193,10 @@ public record Call(
 
     /** Whether the client may do anything with the table, and so know of it. */
     public boolean maySee(String table) {
+        return maySee(client, table);
+    }
+
+    public static boolean maySee(@Nullable Client client, String table) {
         return client == null
                 || Stream.of(Permission.READ, Permission.WRITE, Permission.ADMIN)
                         .anyMatch(permission -> client.mayForSome(permission, forAccess(table)));
