@@ -6,6 +6,7 @@ import dev.gramme.tools.backup.source.MemberPoll;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,13 +56,15 @@ final class RestoreMembers {
     }
 
     /**
-     * Waits until the restored states have reached all their running owners.
+     * Waits until the restored states have reached all their running owners. Each member must be seen without hints
+     * once, but not all at the same time: while the hints for a dead member expire, clients' writes keep adding some.
      *
      * @param giveUp how long to wait while the number of hints does not fall. A member has half of it to restart
      * @return false if all states must be sent again, because a member that may have their only copy has died
      * @throws RestClient.RequestFailedException if it gives up
      */
     boolean awaitHints(Duration giveUp, ProgressLine line) throws InterruptedException {
+        Map<String, Long> fewestByMember = new HashMap<>();
         long fewest = Long.MAX_VALUE;
         long sinceNanos = System.nanoTime();
         while (true) {
@@ -70,7 +73,9 @@ final class RestoreMembers {
                     .filter(member -> !latest.answers().containsKey(member.url()))
                     .map(MemberAddress::id)
                     .toList();
-            long hints = latest.deliverableHints();
+            latest.deliverableHints().forEach((url, count) -> fewestByMember.merge(url, count, Math::min));
+            long hints =
+                    fewestByMember.values().stream().mapToLong(Long::longValue).sum();
             if (silent.isEmpty() && hints == 0 && latest.haveMajorities()) {
                 return true;
             }

@@ -84,6 +84,20 @@ class RestoreWithMemberDownTest {
     }
 
     @Test
+    void the_members_need_not_be_without_hints_at_the_same_time() {
+        listSecondAsUp();
+        first.override = asked -> {
+            if (asked.uri().equals("/v1/backup")) {
+                FakeBackupNode holder = first.hints.isEmpty() ? second : first;
+                (holder == first ? second : first).hints.add(holder.hints.removeFirst());
+            }
+            return null;
+        };
+        Run run = Terminal.run("restore", "--from", directory.toString(), "--url", first.url());
+        assertThat(run.status()).as(run.err()).isZero();
+    }
+
+    @Test
     void a_member_that_answers_is_not_dead() {
         reportSecondDown("n2", 0);
         listSecondAsUp();

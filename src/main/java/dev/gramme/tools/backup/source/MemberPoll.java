@@ -42,18 +42,16 @@ public record MemberPoll(Map<String, BackupOverview> answers) {
         return dead;
     }
 
-    /** Counts the hints for owners that are not dead. */
-    public long deliverableHints() {
+    /** Counts each member's hints for owners that are not dead, by its URL. */
+    public Map<String, Long> deliverableHints() {
         SortedSet<String> dead = dead();
-        long hints = 0;
-        for (BackupOverview member : answers.values()) {
-            hints += member.hints();
-            if (member.hintsByOwner() instanceof Map<String, Long> byOwner) {
-                hints -= dead.stream()
-                        .mapToLong(id -> byOwner.getOrDefault(id, 0L))
-                        .sum();
-            }
-        }
+        Map<String, Long> hints = new LinkedHashMap<>();
+        answers.forEach((url, member) -> {
+            Map<String, Long> byOwner = Objects.requireNonNullElse(member.hintsByOwner(), Map.of());
+            long forDead =
+                    dead.stream().mapToLong(id -> byOwner.getOrDefault(id, 0L)).sum();
+            hints.put(url, member.hints() - forDead);
+        });
         return hints;
     }
 
