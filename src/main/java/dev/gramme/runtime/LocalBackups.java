@@ -1,13 +1,14 @@
 package dev.gramme.runtime;
 
 import dev.gramme.api.backup.LastBackup;
-import dev.gramme.model.request.Failure;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
+import dev.gramme.protocol.backup.restore.RestoreBackpressure;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +37,6 @@ import org.jspecify.annotations.Nullable;
  * the answers. The steps of a snapshot for {@code --consistent} involve all data loops and the transactions.
  */
 final class LocalBackups implements Backups {
-    /**
-     * The number of waiting hints, for all owners together, beyond which this node restores nothing more. A restore
-     * creates a hint for every other owner of every key, so it must not go faster than the node delivers them.
-     */
-    static final long MAX_WAITING_HINTS = 50_000;
-
     /** A snapshot may use an eighth of the heap, divided among the loops. */
     private static final int HEAP_PER_SNAPSHOT = 8;
 
@@ -49,14 +45,22 @@ final class LocalBackups implements Backups {
     private final NodeStorage storage;
     private final TransactionLoop transactions;
     private final BackupAge age;
+    private final Supplier<ClusterView> view;
 
     /** @param partitions Q */
-    LocalBackups(int partitions, DataLoops loops, NodeStorage storage, TransactionLoop transactions, BackupAge age) {
+    LocalBackups(
+            int partitions,
+            DataLoops loops,
+            NodeStorage storage,
+            TransactionLoop transactions,
+            BackupAge age,
+            Supplier<ClusterView> view) {
         this.partitions = partitions;
         this.loops = loops;
         this.storage = storage;
         this.transactions = transactions;
         this.age = age;
+        this.view = view;
     }
 
     @Override
@@ -119,15 +123,8 @@ final class LocalBackups implements Backups {
 
     @Override
     public Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> keyStates) {
-        long waiting = storage.hints().counts().values().stream()
-                .mapToLong(Long::longValue)
-                .sum();
-        if (waiting > MAX_WAITING_HINTS) {
-            return Uni.createFrom()
-                    .item(new RestoreOutcome(
-                            Failure.OVERLOADED,
-                            waiting + " hints wait for other nodes; the restore can continue when fewer than "
-                                    + MAX_WAITING_HINTS + " are left"));
+        if (RestoreBackpressure.refusal(storage.hints().counts(), view.get()) instanceof RestoreOutcome refusal) {
+            return Uni.createFrom().item(refusal);
         }
         Map<DataLoop, List<Message.KeyState>> byLoop = new LinkedHashMap<>();
         for (Message.KeyState each : keyStates) {

@@ -160,7 +160,8 @@ final class RunningNode {
                 parts.loops,
                 parts.storage,
                 parts.environment.transactions(),
-                parts.backupAge);
+                parts.backupAge,
+                parts.control::view);
     }
 
     NodeId id() {
