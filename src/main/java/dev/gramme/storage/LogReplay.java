@@ -135,14 +135,16 @@ final class LogReplay implements LogRecovery.Replay {
     }
 
     /**
-     * Whether the key is absent because a purge removed it after this hybrid logical time. The log may lack the purge,
-     * but the last checkpoint has saved its fence, which contains a time before which all purged tombstones were
-     * written. If damage removed the key instead, the partition is marked incomplete already.
+     * Whether a purge removed the key after this hybrid logical time, so that it is absent or newly written. The log
+     * may lack the purge, but the last checkpoint has saved its fence, which is later than all purged tombstones. If
+     * damage removed the key instead, the partition is marked incomplete already.
      */
     private boolean isPurged(int partition, Key key, long time) {
         PurgeFence fence = states.purgedFence(partition);
+        VersionSet held = read(partition, key);
         return !fence.isNone()
                 && HybridLogicalClock.millis(time) <= fence.millis()
-                && read(partition, key).register() == null;
+                && held.register() == null
+                && (held.isEmpty() || held.latestTime() > time);
     }
 }

@@ -8,6 +8,7 @@ import dev.gramme.model.document.GrowingDocument;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
@@ -145,6 +146,27 @@ class LoggedDeltasTest {
         storage.checkpoint();
         logOnly(vote(2));
         recovers(VersionSet.EMPTY);
+    }
+
+    @Test
+    void a_key_that_was_purged_and_written_again_is_no_loss() {
+        PurgeFence fence = PurgeFence.NONE.next(WRITE_MILLIS, 0);
+        Version later = new Version(new Dot(2, 1), HybridLogicalClock.firstOf(fence.millis()), VALUE.content());
+        VersionSet again = VersionSet.EMPTY.put(CausalContext.EMPTY, later);
+        Fixture.persistNow(
+                storage, new Mutation.Purge(PARTITION, fence, List.of(new KeyDigest(KEY, StateDigest.of(state(1))))));
+        Fixture.persistNow(storage, new Mutation.SetState(PARTITION, KEY, again));
+        storage.checkpoint();
+        logOnly(vote(2));
+        recovers(again);
+    }
+
+    @Test
+    void a_purge_of_other_keys_does_not_excuse_a_missing_base() {
+        Fixture.persistNow(storage, new Mutation.Purge(PARTITION, PurgeFence.NONE.next(WRITE_MILLIS, 0), List.of()));
+        storage.checkpoint();
+        logOnly(vote(3));
+        recovers(state(1), PARTITION);
     }
 
     @Test
