@@ -22,6 +22,7 @@ public final class RestartedOwners {
     private final SortedMap<NodeId, Long> bootIds = new TreeMap<>();
     private final SortedMap<NodeId, Long> avoidedUntilNanos = new TreeMap<>();
     private boolean hasAvoidedSelf;
+    private long lastProvisionalNanos;
 
     public RestartedOwners(NodeId self) {
         this.self = self;
@@ -49,7 +50,10 @@ public final class RestartedOwners {
         if (avoidedUntilNanos.isEmpty()) {
             return;
         }
-        if (!isOwnActorProvisional) {
+        if (isOwnActorProvisional) {
+            lastProvisionalNanos = event.nanos();
+        } else if (event.nanos() != lastProvisionalNanos) {
+            // Another thread settles the actor, possibly between two records of a batch, which need one coordinator.
             avoidedUntilNanos.remove(self);
         }
         avoidedUntilNanos.values().removeIf(until -> until <= event.nanos());

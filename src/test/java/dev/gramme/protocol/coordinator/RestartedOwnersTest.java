@@ -31,6 +31,10 @@ class RestartedOwnersTest {
     void another_owner_coordinates_until_the_actor_is_settled() {
         assertThat(coordinator()).isIn(others);
         five.disks.get(restarted).isActorProvisional = false;
+        assertThat(coordinator())
+                .as("at the same instant, as for the rest of a batch")
+                .isIn(others);
+        five.pass(1);
         assertThat(coordinator()).isEqualTo(restarted);
     }
 
