@@ -7,6 +7,7 @@ import pytest
 from pydantic import BaseModel, ConfigDict, Field, RootModel, SecretStr
 
 from gramme import Change, Format, Gramme, UnreadableValueError
+from gramme._values.formats import format_of
 
 
 class Maker(BaseModel, frozen=True):
@@ -98,3 +99,18 @@ def test_a_field_that_a_format_has_renamed_does_not_undo_an_update(client: Gramm
     bucket = client.bucket(strong, Format[int]("application/json", lambda count: b'{"new":%d}' % count, decode))
     bucket.update(key, lambda _: 2)
     assert bucket.get(key) == 2
+
+
+def test_only_a_format_may_edit_an_element_with_unknown_fields(caplog: pytest.LogCaptureFixture) -> None:
+    stored = b'{"price":1,"origin":"Assam","sellers":[{"name":"Bob","acres":2}]}'
+    edited = Tea(price=Decimal(1), sellers=[ANN])
+    with pytest.raises(TypeError, match="acres"):
+        format_of(Tea).rewrite(stored, edited)
+    written = json.loads(BY_HAND.rewrite(stored, edited))
+    assert (written["origin"], written["sellers"]) == ("Assam", [{"name": "Ann"}])
+    assert "acres" in caplog.text
+
+
+def test_a_format_may_write_what_json_forbids() -> None:
+    lenient = Format[Any]("application/json", lambda n: json.dumps({"n": n}).encode(), lambda b: json.loads(b)["n"])
+    assert lenient.rewrite(b'{"n":1,"other":2}', float("inf")) == b'{"n": Infinity}'

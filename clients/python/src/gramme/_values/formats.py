@@ -33,8 +33,8 @@ class Format(Generic[T]):
             return data
         if found == before:
             return data
-        merged = dumps(overlay(found, before, after, is_json=True))
         with suppress(Exception):
+            merged = dumps(overlay(found, before, after, _warn_of_loss, is_json=True))
             if self._recoded(merged) == data or not _difference(self.decode(data), self.decode(merged)):
                 return merged
         warn_once("update drops stored fields that a Format does not write, because they would change the new value")
@@ -42,6 +42,10 @@ class Format(Generic[T]):
 
     def _recoded(self, data: bytes) -> bytes:
         return self.encode(self.decode(data))
+
+
+def _warn_of_loss(names: list[str]) -> None:
+    warn_once(f"update drops {names} from the edited elements of an array. Let the Format write these fields")
 
 
 class _Lossless(Format[Any]):
