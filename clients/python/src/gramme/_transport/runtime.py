@@ -13,12 +13,14 @@ import os
 import random
 import socket
 import ssl
+import sys
 import threading
 from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Awaitable, Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import copy_context
+from importlib import import_module
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from gramme._clock import monotonic
@@ -155,9 +157,15 @@ class _Turn(Signal):
                     line[self._width - 1].set()
 
 
+def _needs_greenlets() -> bool:
+    """After `patch_all(thread=False)`, as in grequests, a socket works only in the thread that has opened it."""
+    monkey = sys.modules.get("gevent.monkey")
+    return bool(monkey and monkey.is_module_patched("socket") and not monkey.is_module_patched("threading"))
+
+
 class Threads(Runtime):
     async def wait(self, seconds: float, *signals: Signal) -> bool:
-        woken = threading.Event()
+        woken: threading.Event = (import_module("gevent.event") if _needs_greenlets() else threading).Event()
         with self._listening(signals, woken.set):
             return woken.wait(seconds if seconds < threading.TIMEOUT_MAX else None)
 
@@ -178,13 +186,29 @@ class Threads(Runtime):
 
     def _spawn(self, work: Work[T], outcome: Outcome[T]) -> None:
         context = copy_context()  # It has the current span.
-        threading.Thread(target=lambda: context.run(run, outcome.follow(work)), name="gramme", daemon=True).start()
+
+        def job() -> None:
+            context.run(run, outcome.follow(work))
+
+        if _needs_greenlets():
+            import_module("gevent").spawn(job)
+        else:
+            threading.Thread(target=job, name="gramme", daemon=True).start()
 
 
 class Tasks(Runtime):
     def __init__(self, tls: ssl.SSLContext | None, timeout: float) -> None:
         super().__init__(tls, timeout)
         self._tasks: set[asyncio.Task[None]] = set()
+        self._loop = asyncio.get_running_loop()
+
+    def __del__(self) -> None:
+        # The loop would keep a discarded client's sockets, and Python 3.10 logs an error when it collects one with TLS.
+        for pool in () if self.is_closed or self.is_inherited else self.pools.values():
+            if self._loop.is_closed():
+                pool.close()
+            else:
+                self._loop.call_soon_threadsafe(pool.close)
 
     async def wait(self, seconds: float, *signals: Signal) -> bool:
         woken, loop = asyncio.Event(), asyncio.get_running_loop()
@@ -206,9 +230,8 @@ class Tasks(Runtime):
         tls, name = (self._tls, url.host) if url.is_secure else (None, None)
         timer = loop.call_later(self._dial_seconds, task.cancel)
         try:
-            return (await loop.create_connection(AsyncioConnection, address, url.port, ssl=tls, server_hostname=name))[
-                1
-            ]
+            opened = await loop.create_connection(AsyncioConnection, address, url.port, ssl=tls, server_hostname=name)
+            return opened[1]
         except asyncio.CancelledError:
             raise TimeoutError("timed out while connecting") from None
         finally:

@@ -98,9 +98,11 @@ class PythonClientIT {
                     .map(node -> "https://" + node.http())
                     .collect(Collectors.joining(",")));
             python.environment().putAll(Map.of("GRAMME_KEY", key.toString(), "GRAMME_CA", certificates + "/ca.crt"));
-            ProcessBuilder gevent = python("", "tests/programs/preloaded.py");
-            gevent.environment().putAll(python.environment());
-            workspace.run(gevent);
+            for (String name : List.of("preloaded.py", "unclosed.py")) {
+                ProcessBuilder program = python("", "tests/programs/" + name);
+                program.environment().putAll(python.environment());
+                workspace.run(program);
+            }
             try (DjangoSite site = new DjangoSite(
                     python.directory(client.resolve("tests/programs").toFile()))) {
                 site.logIn();
