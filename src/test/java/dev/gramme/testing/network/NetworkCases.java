@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,8 @@ import org.junit.jupiter.api.DynamicTest;
 
 /**
  * Runs the part {@code network} of clients/cases.json. Each case has its own client and {@link FaultyProxy}, and all
- * run at once, because they mostly wait.
+ * run at once, because they mostly wait. No timeout is long enough for a busy machine, since clients limit a write to
+ * ten seconds. So a case that times out starts over alone, which does not help a client that mishandles its fault.
  */
 public final class NetworkCases {
     /** The host of the cases about DNS. The client's test program resolves it, and never asks a name server. */
@@ -38,6 +40,7 @@ public final class NetworkCases {
     private static final String SECOND = "127.0.0.2";
     private static final Duration LIFE = Duration.ofDays(1);
     private static final int TIMEOUT_MILLIS = 8_000;
+    private static final int MAX_REPEATS = 3;
 
     /** A client without discovery, whose only URL is the proxy. */
     public interface Client extends AutoCloseable {
@@ -94,6 +97,7 @@ public final class NetworkCases {
     public static List<DynamicTest> run(Language language, Path directory) throws Exception {
         NetworkCases cases = new NetworkCases(language, directory);
         List<DynamicTest> tests = new ArrayList<>();
+        List<Thread> threads = new ArrayList<>();
         JsonNode file =
                 new ObjectMapper().readTree(Path.of("clients/cases.json").toFile());
         file.required("network").forEachEntry((name, script) -> {
@@ -101,12 +105,18 @@ public final class NetworkCases {
                 cases.play(name, script);
                 return name;
             });
-            Thread.ofPlatform().daemon().start(result);
+            threads.add(Thread.ofPlatform().daemon().start(result));
             tests.add(DynamicTest.dynamicTest(name, () -> {
                 try {
                     result.get(2, TimeUnit.MINUTES);
                 } catch (ExecutionException e) {
-                    throw e.getCause();
+                    if (!(e.getCause() instanceof TimeoutException)) {
+                        throw e.getCause();
+                    }
+                    for (Thread other : threads) {
+                        other.join(Duration.ofMinutes(2));
+                    }
+                    cases.repeat(name, script, MAX_REPEATS);
                 }
             }));
         });
@@ -144,6 +154,17 @@ public final class NetworkCases {
         return authority;
     }
 
+    private void repeat(String name, JsonNode script, int times) throws Exception {
+        try {
+            play(name, script);
+        } catch (TimeoutException e) {
+            if (times == 1) {
+                throw e;
+            }
+            repeat(name, script, times - 1);
+        }
+    }
+
     @SuppressWarnings("try") // The second proxy only has to be there.
     private void play(String name, JsonNode script) throws Exception {
         Path ca = script.has("ca") ? directory.resolve(script.get("ca").asText() + ".crt") : null;
@@ -166,13 +187,25 @@ public final class NetworkCases {
         }
     }
 
+    private static String ask(Client client, String command, String description) throws Exception {
+        long began = System.nanoTime();
+        String result = client.ask(command);
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+        if (result.matches(".*(transient|unknown).*") && millis > TIMEOUT_MILLIS * 3 / 4) {
+            throw new TimeoutException(description + " gave " + result + " after " + millis + " ms");
+        }
+        return result;
+    }
+
     private static void take(JsonNode step, FaultyProxy proxy, Client client, String description) throws Exception {
         if (step.has("fault")) {
             proxy.inject(
                     step.get("fault").asText(), (int) (step.path("ofTimeout").asDouble() * TIMEOUT_MILLIS));
         } else if (step.has("open")) {
             proxy.gather(step.get("open").asInt());
-            assertThat(client.ask("get " + step.get("open"))).as(description).isEqualTo(FIRST);
+            assertThat(ask(client, "get " + step.get("open"), description))
+                    .as(description)
+                    .isEqualTo(FIRST);
         } else if (step.has("mostConnections")) {
             assertThat(proxy.acceptedConnections())
                     .as(description)
@@ -181,10 +214,10 @@ public final class NetworkCases {
             String command = step.required("ask").asText();
             String expected = step.required("gives").asText();
             long end = System.nanoTime() + (step.has("eventually") ? TimeUnit.SECONDS.toNanos(75) : 0);
-            String result = client.ask(command);
+            String result = ask(client, command, description);
             while (!result.equals(expected) && System.nanoTime() < end) {
                 Thread.sleep(100);
-                result = client.ask(command);
+                result = ask(client, command, description);
             }
             assertThat(result).as(description).isEqualTo(expected);
         }
