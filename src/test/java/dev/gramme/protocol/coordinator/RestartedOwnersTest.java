@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -24,7 +25,8 @@ class RestartedOwnersTest {
     }
 
     private NodeId coordinator() {
-        return five.put(restarted, KEY, CausalContext.EMPTY, "v").coordinator();
+        long request = five.send(restarted, five.command(KEY, CausalContext.EMPTY, "v"));
+        return ((PutOutcome.Written) five.puts.get(request)).coordinator();
     }
 
     @Test
@@ -41,7 +43,9 @@ class RestartedOwnersTest {
     @Test
     void that_ends_after_two_seconds() {
         assertThat(coordinator()).isIn(others);
-        five.pass(2_000);
+        five.pass(1_900);
+        assertThat(coordinator()).isIn(others);
+        five.pass(100);
         assertThat(coordinator()).isEqualTo(restarted);
     }
 
