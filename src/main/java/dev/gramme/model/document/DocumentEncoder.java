@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a {@link Document} as the value that replicas store. The bytes are, in this order:
@@ -53,6 +54,18 @@ final class DocumentEncoder {
     /** Its index follows. */
     static final int APPENDED = 32;
 
+    /**
+     * A document and its bytes.
+     *
+     * @param groups in the log, with the marker
+     * @param tailOffset where the second of them begins
+     */
+    record Encoded(Document document, Bytes bytes, List<Long> logActors, int groups, int tailOffset) {
+        int jsonBytes() {
+            return DocumentDecoder.json(bytes).size();
+        }
+    }
+
     private final Document document;
     private final Map<Long, Integer> actors = new LinkedHashMap<>();
     private final List<Stamp> stamps;
@@ -74,10 +87,16 @@ final class DocumentEncoder {
     }
 
     static Bytes encode(Document document) {
-        return new DocumentEncoder(document).encode();
+        return encode(document, null).bytes();
     }
 
-    private Bytes encode() {
+    /** @param earlier a version whose log is copied if this one only continues it; the bytes are the same either way */
+    static Encoded encode(Document document, @Nullable Encoded earlier) {
+        boolean continues = earlier != null && document.changes().continues(earlier.document.changes());
+        return new DocumentEncoder(document).encodeAfter(continues ? earlier : null);
+    }
+
+    private Encoded encodeAfter(@Nullable Encoded earlier) {
         ShownTexts shown = new ShownTexts();
         boolean hasLists =
                 document.parts().stream().anyMatch(part -> part.leaf().isAppended());
@@ -86,7 +105,12 @@ final class DocumentEncoder {
         ContextCodec.writeRanges(out, document.context());
         ContextCodec.writeContext(out, document.changes().forgotten().vector());
         List<RecentChanges.Group> groups = groupsWithMarker(document.changes());
-        collectActors(groups);
+        int copied = earlier == null ? 0 : earlier.groups;
+        // The log's actors come first, so that their indexes stay as long as it only grows.
+        (earlier == null ? List.<Long>of() : earlier.logActors).forEach(this::indexOf);
+        groups.subList(copied, groups.size()).forEach(group -> indexOf(group.actor()));
+        List<Long> logActors = List.copyOf(actors.keySet());
+        collectActors();
         out.list(actors.keySet(), out::int64);
         out.list(stamps, stamp -> {
             writeTime(stamp.time());
@@ -94,8 +118,24 @@ final class DocumentEncoder {
         });
         writeParts(shown);
         out.list(document.tallies(), this::writeTally);
-        out.list(groups, this::writeGroup);
-        return out.toBytes();
+        int tailOffset = writeLog(groups, earlier);
+        return new Encoded(document, out.toBytes(), logActors, groups.size(), tailOffset);
+    }
+
+    /** Returns the offset after the first group, whose time alone depends on what precedes the log. */
+    private int writeLog(List<RecentChanges.Group> groups, @Nullable Encoded earlier) {
+        out.count(groups.size());
+        if (groups.isEmpty()) {
+            return out.size();
+        }
+        writeGroup(groups.getFirst());
+        int tailOffset = out.size();
+        if (earlier != null) {
+            out.raw(earlier.bytes.array(), earlier.tailOffset, earlier.bytes.size() - earlier.tailOffset);
+            time = groups.get(earlier.groups - 1).time();
+        }
+        groups.subList(earlier == null ? 1 : earlier.groups, groups.size()).forEach(this::writeGroup);
+        return tailOffset;
     }
 
     private static List<RecentChanges.Group> groupsWithMarker(RecentChanges log) {
@@ -131,9 +171,7 @@ final class DocumentEncoder {
         return sorted;
     }
 
-    /** The log comes first, because a new actor appears at its end. */
-    private void collectActors(List<RecentChanges.Group> groups) {
-        groups.forEach(group -> indexOf(group.actor()));
+    private void collectActors() {
         stamps.forEach(stamp -> indexOf(stamp.dot().actor()));
         for (Part part : document.parts()) {
             if (isRemovedOtherwise(part)) {

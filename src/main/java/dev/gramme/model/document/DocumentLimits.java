@@ -1,11 +1,13 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.document.DocumentEncoder.Encoded;
 import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits how far changes may enlarge a JSON document, because each change rewrites the whole document at every replica.
@@ -47,29 +49,18 @@ final class DocumentLimits {
 
     private DocumentLimits() {}
 
-    /** A document and its bytes. */
-    record Encoded(Document document, Bytes bytes) {
-        static Encoded of(Document document) {
-            return new Encoded(document, DocumentEncoder.encode(document));
-        }
-
-        int jsonBytes() {
-            return DocumentDecoder.json(bytes).size();
-        }
-    }
-
     /** Encodes a document. It forgets its oldest changes early if they take too much space. */
-    static Encoded withShortHistory(Document document) {
-        Encoded encoded = Encoded.of(document);
-        if (encoded.bytes.size() <= MAX_HISTORY_BYTES
-                || encoded.bytes.size() - encoded.jsonBytes() <= MAX_HISTORY_BYTES) {
+    static Encoded withShortHistory(Document document, @Nullable Encoded earlier) {
+        Encoded encoded = DocumentEncoder.encode(document, earlier);
+        if (encoded.bytes().size() <= MAX_HISTORY_BYTES
+                || encoded.bytes().size() - encoded.jsonBytes() <= MAX_HISTORY_BYTES) {
             return encoded;
         }
-        int bareBytes = Encoded.of(document.remembering(1)).bytes.size();
+        int bareBytes = DocumentEncoder.encode(document.remembering(1)).size();
         int groups = document.changes().groups().size();
-        while (groups > 1 && encoded.bytes.size() - bareBytes > MAX_HISTORY_BYTES) {
+        while (groups > 1 && encoded.bytes().size() - bareBytes > MAX_HISTORY_BYTES) {
             groups = groups * 3 / 4;
-            encoded = Encoded.of(document.remembering(groups));
+            encoded = DocumentEncoder.encode(document.remembering(groups), null);
         }
         return encoded;
     }
@@ -92,23 +83,23 @@ final class DocumentLimits {
 
     /** @throws RefusedChangeException if the document is larger than its limits */
     static void check(Encoded encoded) {
-        Document document = encoded.document;
+        Document document = encoded.document();
         if (document.parts().size() + document.tallies().size() > MAX_VALUES) {
             checkValues(values(document));
         }
-        if (encoded.bytes.size() > MAX_JSON_BYTES && encoded.jsonBytes() > MAX_JSON_BYTES) {
+        if (encoded.bytes().size() > MAX_JSON_BYTES && encoded.jsonBytes() > MAX_JSON_BYTES) {
             throw new RefusedChangeException("the document would have " + encoded.jsonBytes()
                     + " bytes of JSON; the limit is " + MAX_JSON_BYTES + WHAT_TO_DO);
         }
-        if (encoded.bytes.size() > MAX_STORED_BYTES) {
+        if (encoded.bytes().size() > MAX_STORED_BYTES) {
             throw new RefusedChangeException(
-                    "the document would take " + encoded.bytes.size()
+                    "the document would take " + encoded.bytes().size()
                             + " bytes with its paths and hidden values; the limit is " + MAX_STORED_BYTES + WHAT_TO_DO
                             + ". Counters grow with each crash of an owner; to shrink them, delete the document and write it again");
         }
         if (document.parts().stream().anyMatch(part -> part.isLive() && mayBeDeep(part.leaf()))
                 || document.tallies().stream().anyMatch(tally -> tally.path().length() > SHORT_PATH)) {
-            checkReadable(DocumentDecoder.json(encoded.bytes));
+            checkReadable(DocumentDecoder.json(encoded.bytes()));
         }
     }
 

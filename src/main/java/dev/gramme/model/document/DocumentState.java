@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.document.DocumentEncoder.Encoded;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -42,14 +43,14 @@ public final class DocumentState {
     private final SortedMap<String, String> metadata;
     private final long expiresMillis;
     private final List<Version> plain;
-    private final @Nullable Bytes encoded;
+    private final @Nullable Encoded encoded;
 
     /**
      * @param state from which the document was merged; empty if a change has just made it
      * @param metadata of the latest version of the document
      * @param expiresMillis the last expiry of its versions; 0 for never
      * @param plain the values that are not JSON, and so not part of the document
-     * @param encoded the document's bytes; null unless a change has just made it
+     * @param encoded the document as this node's last change has made it; null if it was decoded
      */
     private DocumentState(
             VersionSet state,
@@ -57,7 +58,7 @@ public final class DocumentState {
             SortedMap<String, String> metadata,
             long expiresMillis,
             List<Version> plain,
-            @Nullable Bytes encoded) {
+            @Nullable Encoded encoded) {
         this.state = state;
         this.document = document;
         this.metadata = metadata;
@@ -133,7 +134,7 @@ public final class DocumentState {
 
     /** Returns the document that a change has made, as that of a state in which its version is the only sibling. */
     public DocumentState storedIn(VersionSet stored) {
-        return new DocumentState(stored, document.knowing(stored.context()), metadata, expiresMillis, plain, null);
+        return new DocumentState(stored, document.knowing(stored.context()), metadata, expiresMillis, plain, encoded);
     }
 
     /**
@@ -284,8 +285,8 @@ public final class DocumentState {
             throw new RefusedChangeException(Document.OUTDATED);
         }
         DocumentLimits.checkContext(change, seen, state.context());
-        DocumentLimits.Encoded after = DocumentLimits.withShortHistory(
-                before.with(changes, seen, group(asked, time), ResentChanges.of(state), window, wallMillis));
+        Encoded after = DocumentLimits.withShortHistory(
+                before.with(changes, seen, group(asked, time), ResentChanges.of(state), window, wallMillis), encoded);
         if (!changes.stream().allMatch(one -> one.change().onlyRemoves())) {
             DocumentLimits.check(after);
         }
@@ -314,8 +315,8 @@ public final class DocumentState {
         return wasForced && Expiry.isConcurrent(seen, state.values()) ? 0 : expiresMillis;
     }
 
-    private static DocumentState made(DocumentLimits.Encoded after, SortedMap<String, String> metadata, long expires) {
-        return new DocumentState(VersionSet.EMPTY, after.document(), metadata, expires, List.of(), after.bytes());
+    private static DocumentState made(Encoded after, SortedMap<String, String> metadata, long expires) {
+        return new DocumentState(VersionSet.EMPTY, after.document(), metadata, expires, List.of(), after);
     }
 
     private static SortedMap<String, String> metadataOf(Action action) {
@@ -346,7 +347,7 @@ public final class DocumentState {
 
     /** Returns the document as the content of the version that replaces all siblings. */
     public Content content() {
-        Bytes bytes = encoded != null ? encoded : DocumentEncoder.encode(document);
+        Bytes bytes = encoded != null && state.isEmpty() ? encoded.bytes() : DocumentEncoder.encode(document);
         return document.isAbsent()
                 ? new Content(true, bytes, Content.DOCUMENT, Collections.emptySortedMap(), Bytes.EMPTY)
                 : new Content(false, bytes, Content.DOCUMENT, metadata, Bytes.EMPTY, expiresMillis);

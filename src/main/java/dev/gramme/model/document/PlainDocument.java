@@ -48,8 +48,8 @@ public final class PlainDocument {
         }
         DocumentEditor editor = new DocumentEditor(before, before.asItIs());
         editor.apply(new Document.Stamped(asked, NOW));
-        DocumentLimits.Encoded after =
-                DocumentLimits.Encoded.of(editor.done(CausalContext.of(NOW.dot()), RecentChanges.NONE));
+        DocumentEncoder.Encoded after =
+                DocumentEncoder.encode(editor.done(CausalContext.of(NOW.dot()), RecentChanges.NONE), null);
         if (!asked.onlyRemoves()) {
             DocumentLimits.check(after);
         }

@@ -140,6 +140,21 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
         return all;
     }
 
+    /** Whether this is the earlier log with further groups at its end, and so also after its marker. */
+    @SuppressWarnings("ReferenceEquality")
+    boolean continues(RecentChanges earlier) {
+        int size = earlier.groups.size();
+        boolean isSame = size > 0
+                && groups.size() > size
+                && droppedTime == earlier.droppedTime
+                && groups.get(size).time > droppedTime
+                && forgotten.equals(earlier.forgotten);
+        for (int i = 0; isSame && i < size; i++) {
+            isSame = groups.get(i) == earlier.groups.get(i);
+        }
+        return isSame;
+    }
+
     /** Whether some replica has dropped the history of the group, although the group itself is still listed. */
     boolean isForgotten(Group group) {
         return forgotten.covers(group.dot(0));

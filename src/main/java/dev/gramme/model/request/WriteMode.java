@@ -2,6 +2,7 @@ package dev.gramme.model.request;
 
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import java.util.List;
 
 /**
  * Says which state (set of siblings) of its key a {@link PutCommand} is applied to: the coordinator's own
@@ -22,14 +23,31 @@ public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead,
      * @param fence dates the read relative to the purges of tombstones. A node that has purged since refuses the state,
      *     which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
      * @param returnsValue whether the outcome should show the document as this change has left it
+     * @param isOutline whether {@code state} comes without its siblings, because the coordinator probably has them. It
+     *     is then never merged, and a coordinator that {@linkplain #isKnownTo lacks something} refuses the command
      */
-    record AfterRead(VersionSet state, PurgeFence fence, boolean returnsValue) implements WriteMode {
+    record AfterRead(VersionSet state, PurgeFence fence, boolean returnsValue, boolean isOutline) implements WriteMode {
+        public AfterRead(VersionSet state, PurgeFence fence, boolean returnsValue) {
+            this(state, fence, returnsValue, false);
+        }
+
         public AfterRead(VersionSet state, PurgeFence fence) {
             this(state, fence, false);
         }
 
         public AfterRead returningValue(boolean returns) {
-            return new AfterRead(state, fence, returns);
+            return new AfterRead(state, fence, returns, isOutline);
+        }
+
+        public AfterRead outline() {
+            return new AfterRead(
+                    new VersionSet(state.context(), List.of(), state.replaced()), fence, returnsValue, true);
+        }
+
+        /** Whether a replica's state has all versions and remembered writes of this read, or later ones. */
+        public boolean isKnownTo(VersionSet held) {
+            return held.context().covers(state.context())
+                    && held.replaced().union(state.replaced()).equals(held.replaced());
         }
     }
 }

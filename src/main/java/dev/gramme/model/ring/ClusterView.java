@@ -181,6 +181,11 @@ public final class ClusterView {
         return newest == null || newest >= format;
     }
 
+    /** Like {@link #understands}, but false for a member that is only remembered, and may have been downgraded. */
+    public boolean announces(NodeId node, int format) {
+        return bootId(node) != 0 && understands(node, format);
+    }
+
     /**
      * Returns the newest format of messages that every member is known to understand. A member that this node knows
      * neither from gossip nor from its disk may run an older version.

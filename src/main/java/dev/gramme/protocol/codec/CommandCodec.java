@@ -155,6 +155,9 @@ public final class CommandCodec {
                 if (format >= Formats.RETURNED_DOCUMENTS) {
                     out.flag(read.returnsValue());
                 }
+                if (format >= Formats.DOCUMENT_DELTAS) {
+                    out.flag(read.isOutline());
+                }
                 out.flag(false);
             }
             case Preconditions preconditions ->
@@ -223,7 +226,8 @@ public final class CommandCodec {
             mode = new WriteMode.AfterRead(
                     StateCodec.read(in),
                     fence,
-                    format >= Formats.RETURNED_DOCUMENTS && in.flag("whether the document is returned"));
+                    format >= Formats.RETURNED_DOCUMENTS && in.flag("whether the document is returned"),
+                    format >= Formats.DOCUMENT_DELTAS && in.flag("whether the read is an outline"));
         }
         if (format >= Formats.STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
             // Later formats have added kinds, which are malformed in an earlier one.

@@ -219,7 +219,7 @@ public final class Formats {
     /** The error on which a node stops. */
     public static final int LAST_WORDS = 17;
 
-    /** A put that has only the difference from a document's previous state. */
+    /** Puts with only the difference from a document's previous state, or with only the outline of their read. */
     public static final int DOCUMENT_DELTAS = 18;
 
     /** No new message: such members obey a bucket's strict quorum, which older versions store but ignore. */

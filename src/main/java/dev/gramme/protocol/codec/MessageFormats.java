@@ -229,6 +229,7 @@ final class MessageFormats {
         };
         int ofMode = switch (put.mode()) {
             case WriteMode.Direct direct -> FIRST;
+            case WriteMode.AfterRead read when read.isOutline() -> Formats.DOCUMENT_DELTAS;
             case WriteMode.AfterRead read ->
                 max(read.returnsValue() ? Formats.RETURNED_DOCUMENTS : Formats.DOCUMENTS, ofLists(read.state()));
             case Preconditions preconditions -> Formats.STRONG_BUCKETS;

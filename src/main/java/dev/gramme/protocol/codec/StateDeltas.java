@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteDelta;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.encoding.SliceWriter;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
@@ -54,9 +55,16 @@ public final class StateDeltas {
         if (!isLarge(base) || !isLarge(state) || (base.register() == null) != (state.register() == null)) {
             return null;
         }
-        Bytes target = StateCodec.encode(state);
-        Bytes edits = ByteDelta.between(StateCodec.encode(base), target, target.size() / 4);
+        Bytes target = encode(state);
+        Bytes edits = ByteDelta.between(encode(base), target, target.size() / 4);
         return edits == null ? null : delta(base, state, edits);
+    }
+
+    /** Copies a large value only once. */
+    private static Bytes encode(VersionSet state) {
+        SliceWriter out = new SliceWriter();
+        StateCodec.write(out, state);
+        return out.toBytes();
     }
 
     /** Returns a delta without edits, which stands for a state that the receiver should already have. */
@@ -87,7 +95,7 @@ public final class StateDeltas {
             return null;
         }
         try {
-            VersionSet state = StateCodec.read(ByteDelta.apply(StateCodec.encode(held), delta.edits()));
+            VersionSet state = StateCodec.read(ByteDelta.apply(encode(held), delta.edits()));
             return StateDigest.of(state) == delta.digest() ? state : null;
         } catch (MalformedException damaged) {
             return null;

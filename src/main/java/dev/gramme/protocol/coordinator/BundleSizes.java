@@ -33,8 +33,8 @@ public final class BundleSizes {
     }
 
     /** Whether a put that begins now may be part of a batch. */
-    public boolean isTogether() {
-        return isCounting;
+    public boolean mayBeInBatch(Key key) {
+        return isCounting && key.isRecord();
     }
 
     public boolean hasRoomFor(Key key) {

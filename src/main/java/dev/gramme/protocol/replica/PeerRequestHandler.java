@@ -150,7 +150,7 @@ public final class PeerRequestHandler {
         if (!isAskedAsOwner) {
             replica.hints().recordFence(partition, message.key(), message.fence(), clusterState.purgeFences());
         }
-        WriteId writeId = replica.merge(partition, message.key(), state, hintFor, event);
+        WriteId writeId = replica.merge(partition, message.key(), state, message.delta(), hintFor, event);
         // Without a write, the state is durable already.
         if (writeId == null) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.OK));

@@ -29,6 +29,7 @@ import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.StateDelta;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -307,23 +308,30 @@ public final class Replica implements LocalReplica {
      * Merges {@code state} into what this node holds, as an owner or as a hint. The caller must have checked that it is
      * not {@linkplain dev.gramme.protocol.core.PurgeFences too old}.
      *
+     * @param delta with which {@code state} was rebuilt from this node's own; null if it came whole
      * @param hintFor null to merge it as an owner
      * @return the id of the write to wait for; null if the state is durable already
      * @throws StoreBrokenException if the partition's store can't be read
      */
     @Nullable
-    WriteId merge(int partition, Key key, VersionSet state, @Nullable NodeId hintFor, EventContext event) {
+    WriteId merge(
+            int partition,
+            Key key,
+            VersionSet state,
+            @Nullable StateDelta delta,
+            @Nullable NodeId hintFor,
+            EventContext event) {
         ClusterState clusterState = event.cluster();
         Effects out = event.out();
         stateMerger.observe(state, event.now());
         if (hintFor == null || hintFor.equals(self)) {
-            return mergeOwned(partition, key, state, /* pointer= */ null, event);
+            return mergeOwned(partition, key, state, delta, /* pointer= */ null, event);
         }
         if (clusterState.owns(self, partition)) {
             // An owner stores the state once. Its hint only points to that.
             VersionSet hint = hints.hint(partition, key, hintFor, state, true, clusterState.policy(key));
             Mutation.SetHint pointer = new Mutation.SetHint(partition, key, hintFor, hint);
-            return mergeOwned(partition, key, state, pointer, event);
+            return mergeOwned(partition, key, state, delta, pointer, event);
         }
         return hints.merge(partition, key, state, hintFor, clusterState, out);
     }
@@ -334,7 +342,12 @@ public final class Replica implements LocalReplica {
      * @param pointer a hint for another owner, to write in the same log record; null for none
      */
     private @Nullable WriteId mergeOwned(
-            int partition, Key key, VersionSet state, Mutation.@Nullable SetHint pointer, EventContext event) {
+            int partition,
+            Key key,
+            VersionSet state,
+            @Nullable StateDelta delta,
+            Mutation.@Nullable SetHint pointer,
+            EventContext event) {
         Effects out = event.out();
         VersionSet owned = stateView.owned(partition, key);
         VersionSet merged = stateMerger.absorb(owned, key, state, event);
@@ -346,7 +359,8 @@ public final class Replica implements LocalReplica {
             return stateView.pendingWrite(key, null);
         }
         List<Mutation> record = new ArrayList<>(strays);
-        record.add(new Mutation.SetState(partition, key, merged, StateDeltas.ofDocument(owned, merged)));
+        StateDelta logged = delta != null && merged.equals(state) ? delta : StateDeltas.ofDocument(owned, merged);
+        record.add(new Mutation.SetState(partition, key, merged, logged));
         if (pointer != null) {
             record.add(pointer);
         }
@@ -361,7 +375,7 @@ public final class Replica implements LocalReplica {
         }
         try {
             if (hasRoomFor(key, state, event.cluster())) {
-                merge(partition, key, state, /* hintFor= */ null, event);
+                merge(partition, key, state, /* delta= */ null, /* hintFor= */ null, event);
             }
         } catch (StoreBrokenException e) {
             // The state was readable a moment ago.

@@ -143,9 +143,13 @@ final class VersionWriter {
     WriteResult change(List<PutCommand> commands, WriteTarget target, PurgeFence fence, EventContext event) {
         PutCommand first = commands.getFirst();
         BucketProperties bucket = event.cluster().bucket(first.key().bucket());
-        VersionSet before = first.mode() instanceof WriteMode.AfterRead found
+        VersionSet before = first.mode() instanceof WriteMode.AfterRead found && !found.isOutline()
                 ? heldWith(found.state(), target, event)
                 : held(target);
+        if (first.mode() instanceof WriteMode.AfterRead found && found.isOutline() && !found.isKnownTo(before)) {
+            return new WriteResult.Refused(
+                    Failure.UNAVAILABLE, "this node lacks the document that was read: try again");
+        }
         if (before.register() != null) {
             return STRONG;
         }

@@ -3,11 +3,18 @@ package dev.gramme.model.document;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gramme.model.request.Action;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.message.StateDelta;
+import java.util.List;
+import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -60,6 +67,27 @@ class AgedDocumentTest {
         }
         assertThat(node.knows("report 75")).isFalse();
         assertThat(bytes / 100).isLessThan(storedBytes() / 10);
+    }
+
+    @Test
+    void a_copied_log_has_the_same_bytes_as_one_that_is_encoded_anew() {
+        Random random = new Random(1);
+        RetryWindow window = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 64);
+        DocumentState document = DocumentState.of(VersionSet.EMPTY);
+        for (int i = 1; i < 400; i++) {
+            String json = random.nextBoolean() ? ONE_MORE : "{\"set\":{\"/field" + i % 7 + "\":" + i + "}}";
+            Dot dot = new Dot(1 + random.nextInt(1 + i / 20), i);
+            Action action = TestReplica.change(Change.patch(Bytes.utf8(json)), "change " + i);
+            long delayMillis = random.nextInt(10) == 0 ? random.nextInt(100) : 0;
+            long at = HybridLogicalClock.firstOf(++time.wallMillis - delayMillis);
+            document = document.with(
+                    List.of(new DocumentState.Asked(dot, action)), CausalContext.EMPTY, at, window, time.wallMillis);
+
+            Bytes anew = document.storedIn(new VersionSet(CausalContext.of(dot), List.of()))
+                    .content()
+                    .value();
+            assertThat(document.content().value()).isEqualTo(anew);
+        }
     }
 
     @Test

@@ -1,10 +1,13 @@
 package dev.gramme.protocol.coordinator.put;
 
 import dev.gramme.model.request.KeyCommand;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.compat.OlderProposers;
 import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
@@ -169,7 +172,7 @@ final class ForwardCandidates {
                 && context.latency().addProposedBytes(candidate, rules.proposedBytes()) > Offers.MAX_HEDGED_BYTES;
         boolean isOffer = isHedgeable && !isInBurst && !isRepeated && view.understands(candidate, Formats.OFFERS);
         long offerEndMillis = isOffer ? attempt.offer(event) : 0;
-        KeyCommand copy = nextCopy(event).command();
+        KeyCommand copy = outlinedFor(candidate, nextCopy(event).command(), view);
         hasSent = true;
         tried.add(candidate);
         silent.add(attempt);
@@ -183,6 +186,25 @@ final class ForwardCandidates {
         Message message = new Message.CoordinatePut(id, rest, put.fence, view.bootId(candidate), offerEndMillis);
         event.out().send(candidate, message, Math.min(request.deadlineNanos(), freshUntilNanos(candidate, event)));
         return attempt;
+    }
+
+    /**
+     * Leaves out a large document that was read, if the first candidate is an owner. Should it be behind, the next one
+     * gets all of it. That would split a batch, so its records stay whole.
+     */
+    private KeyCommand outlinedFor(NodeId candidate, KeyCommand command, ClusterView view) {
+        return command instanceof PutCommand change
+                        && change.mode() instanceof WriteMode.AfterRead read
+                        && StateDeltas.isLarge(read.state())
+                        && read.state().siblings().stream()
+                                .allMatch(one -> one.content().isOfDocument())
+                        && !hasSent
+                        && tried.isEmpty()
+                        && !context.bundleSizes().mayBeInBatch(request.key())
+                        && view.topology().settled().owns(candidate, put.partition)
+                        && view.announces(candidate, Formats.DOCUMENT_DELTAS)
+                ? change.withMode(read.outline())
+                : command;
     }
 
     /** From this time on the candidate must not get the command, not even from the transport's queue. */

@@ -50,7 +50,7 @@ final class VersionSender {
         this.key = key;
         this.state = version.state();
         // A replica must store the records of a batch together, and could lack the bases of only some.
-        this.delta = key.isRecord() && context.bundleSizes().isTogether() ? null : version.delta();
+        this.delta = context.bundleSizes().mayBeInBatch(key) ? null : version.delta();
         this.strictRing = strictRing;
         this.context = context;
         this.self = context.self();
@@ -156,11 +156,9 @@ final class VersionSender {
         event.out().send(attempt.node, message, put.deadlineNanos());
     }
 
-    /** A member without a boot id is known only from the disk, and may have gone back to an older version since. */
     private boolean takesDelta(WriteAttempt attempt, ClusterView view) {
         return attempt.state == State.PLANNED
-                && view.bootId(attempt.node) != 0
-                && view.understands(attempt.node, Formats.DOCUMENT_DELTAS)
+                && view.announces(attempt.node, Formats.DOCUMENT_DELTAS)
                 && !context.missedBases().remove(attempt.node, key);
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -62,7 +64,8 @@ class DocumentDeltasTest {
         SortedMap<NodeId, Long> bootIds = new TreeMap<>();
         four.ids.forEach(id -> bootIds.put(id, id.equals(last) ? bootId : 1));
         SortedMap<NodeId, Integer> formats = new TreeMap<>(Map.of(last, format));
-        four.setView(first, Views.of(view.topology(), view.liveness(), new TreeSet<>(), formats, bootIds));
+        four.ids.forEach(
+                id -> four.setView(id, Views.of(view.topology(), view.liveness(), new TreeSet<>(), formats, bootIds)));
     }
 
     private PutCommand patch(Key key, String json) {
@@ -114,6 +117,33 @@ class DocumentDeltasTest {
         announce(bootId, format);
         increment();
         assertLastCaughtUpBy("whole");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_forwarded_change_brings_what_it_has_read_only_if_the_first_owner_lacks_that(boolean isBehind) {
+        four.refused = flight -> isBehind && flight.to().equals(first);
+        four.send(last, patch(KEY, ONE_MORE));
+        NodeId entry = four.nonOwner(KEY);
+        GetOutcome.Read read =
+                (GetOutcome.Read) four.gets.get(four.send(entry, new GetCommand(KEY, RequestOptions.DEFAULT)));
+        List<Boolean> areSmall = new ArrayList<>();
+        four.refused = flight -> {
+            if (flight.message() instanceof Message.CoordinatePut put) {
+                Bytes bytes = MessageCodec.encode(put);
+                assertThat(MessageCodec.decode(bytes)).isEqualTo(put);
+                areSmall.add(bytes.size() < 500);
+            }
+            return false;
+        };
+
+        four.send(entry, patch(KEY, "{\"set\":{\"/n\":7}}").withFound(read));
+
+        assertThat(areSmall).isEqualTo(isBehind ? List.of(true, false) : List.of(true));
+        assertThat(MiniCluster.texts(four.get(last, KEY).visible()))
+                .singleElement()
+                .asString()
+                .startsWith("{\"n\":7,\"text\"");
     }
 
     @Test
