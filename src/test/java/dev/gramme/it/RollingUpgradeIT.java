@@ -90,8 +90,10 @@ class RollingUpgradeIT {
                 }
                 if (node.id().equals("n1")) {
                     assertStrictBucketsAreRefused(node);
-                    goBack(cluster, node, released, release);
-                    upgrade(cluster, node);
+                    if (release.compareTo(OLDEST_WITH_SAME_FILES) < 0) {
+                        goBack(cluster, node, released);
+                        upgrade(cluster, node);
+                    }
                     if (!hasEveryKind) {
                         assertDocumentsAreRefused(node);
                     } else if (!hasFeaturesOf04) {
@@ -114,19 +116,6 @@ class RollingUpgradeIT {
             ReadBack.everywhere(cluster.nodes(), acknowledged, "?r=2");
             if (!hasEveryKind) {
                 assertReleasedVersionStaysOutOnceDocumentsAreMerged(cluster, released);
-            } else if (release.compareTo(OLDEST_WITH_SAME_FILES) >= 0) {
-                TestNode last = cluster.node(3);
-                for (String quorum : List.of("strict", "sloppy")) {
-                    ok(setQuorum(last, quorum));
-                    cluster.nodes()
-                            .forEach(node -> await().atMost(Duration.ofMinutes(1))
-                                    .until(() -> node.get("/v1/buckets/" + LATEST)
-                                                    .body()
-                                                    .contains("strict")
-                                            == quorum.equals("strict")));
-                }
-                goBack(cluster, last, released, release);
-                assertOneWriteWins(cluster, "/v1/kv/" + LATEST + "/after-going-back");
             }
         }
     }
@@ -157,13 +146,10 @@ class RollingUpgradeIT {
         Members.awaitAllUp(cluster);
     }
 
-    /** Goes back to the released version, as the manual says. */
-    private static void goBack(TestCluster cluster, TestNode node, Program.Build released, Release release)
-            throws InterruptedException {
+    /** Goes back on an empty directory, as the manual says. {@link WayBackIT} keeps the files. */
+    private static void goBack(TestCluster cluster, TestNode node, Program.Build released) throws InterruptedException {
         Draining.of(cluster, node);
-        if (release.compareTo(OLDEST_WITH_SAME_FILES) < 0) {
-            node.wipe();
-        }
+        node.wipe();
         node.upgradeTo(released).start().awaitReady();
         cluster.remember(node);
         Members.awaitAllUp(cluster);

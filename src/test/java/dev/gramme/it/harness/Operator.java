@@ -32,6 +32,14 @@ public final class Operator {
         return stage(at, "leave", "{\"node\":\"" + node + "\"}");
     }
 
+    public static JsonNode evict(TestNode at, String node) {
+        return stage(at, "evict", "{\"node\":\"" + node + "\"}");
+    }
+
+    public static JsonNode removeByForce(TestNode at, String node) {
+        return stage(at, "remove", "{\"node\":\"" + node + "\",\"force\":true}");
+    }
+
     public static JsonNode replace(TestNode at, String old, String successor) {
         return stage(at, "replace", "{\"old\":\"" + old + "\",\"new\":\"" + successor + "\"}");
     }

@@ -145,9 +145,14 @@ public final class Program {
     /** @param limit the time after which the command is killed and the test fails */
     public static Run run(Path directory, Duration limit, String... arguments)
             throws IOException, InterruptedException {
+        return run(own(), directory, limit, arguments);
+    }
+
+    public static Run run(Build build, Path directory, Duration limit, String... arguments)
+            throws IOException, InterruptedException {
         Path out = Files.createTempFile(directory, "out", ".txt");
         Path err = Files.createTempFile(directory, "err", ".txt");
-        Process process = new ProcessBuilder(command(arguments))
+        Process process = new ProcessBuilder(command(build, arguments))
                 .redirectOutput(out.toFile())
                 .redirectError(err.toFile())
                 .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))

@@ -1,0 +1,154 @@
+package dev.gramme.it;
+
+import static dev.gramme.it.harness.Values.ok;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.it.harness.AcknowledgedKey;
+import dev.gramme.it.harness.Draining;
+import dev.gramme.it.harness.EveryKindOfData;
+import dev.gramme.it.harness.Load;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Operator;
+import dev.gramme.it.harness.Place;
+import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.ReadBack;
+import dev.gramme.it.harness.ReleasedBuild;
+import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.Values;
+import dev.gramme.project.released.Release;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster that has used the features of this build goes back to 0.7 on its own directories, and forward again. */
+@Tag("native-in-ci")
+class WayBackIT {
+    private static final String JSON = "application/json";
+    private static final String DOCUMENT = "/v1/kv/profiles/busy";
+    private static final String[] FLAGS = {"--partitions", "8", "--drain-timeout", "2000", "--dynamodb"};
+
+    @TempDir
+    private Path directory;
+
+    private int increments;
+
+    @Test
+    void all_nodes_go_back_and_forward_under_load_and_the_older_version_restores_their_backup() throws Exception {
+        Program.Build older = ReleasedBuild.unpack(Release.V0_7, directory.resolve("released"));
+        try (TestCluster cluster = TestCluster.start(directory, 4, FLAGS)) {
+            Members.awaitAllUp(cluster);
+            TestNode first = cluster.node(1);
+            EveryKindOfData data = new EveryKindOfData(first);
+            data.change(first);
+            ok(first.put(
+                    DOCUMENT, "{\"text\":\"" + "large enough for deltas ".repeat(2_000) + "\"}", "Content-Type", JSON));
+            for (String quorum : List.of("strict", "sloppy")) {
+                ok(first.put("/v1/buckets/orders", "{\"quorum\":\"" + quorum + "\"}", "Content-Type", JSON));
+            }
+            rebuild(cluster, cluster.node(2));
+            cancelOneEvictionAndEndAnother(cluster);
+            assertBackupIsRestoredBy(older, first, data);
+
+            try (Load load = Load.start(cluster, "", 3, 15, "way back")) {
+                for (Program.Build build : List.of(older, Program.own())) {
+                    for (TestNode node : List.copyOf(cluster.nodes())) {
+                        incrementDocument(node);
+                        restartAs(build, cluster, node, /* isKilled= */ node == first);
+                        assertThat(Values.json(ok(node.get(DOCUMENT)).body())
+                                        .path("n")
+                                        .asInt())
+                                .isEqualTo(increments);
+                        data.change(node);
+                    }
+                    cluster.nodes().forEach(data::assertReadAt);
+                }
+                List<AcknowledgedKey> acknowledged = load.stop();
+                assertThat(load.wrong()).isEmpty();
+                Members.awaitNoHints(cluster);
+                ReadBack.everywhere(cluster.nodes(), acknowledged, "?r=2");
+            }
+        }
+    }
+
+    /** This gives the indexed buckets a property that 0.7 does not know. */
+    private static void rebuild(TestCluster cluster, TestNode node) throws InterruptedException {
+        node.kill9();
+        node.wipe();
+        node.start().awaitReady();
+        Members.awaitAllUp(cluster);
+        Members.awaitComplete(cluster);
+    }
+
+    private static void cancelOneEvictionAndEndAnother(TestCluster cluster) throws InterruptedException {
+        TestNode at = cluster.node(1);
+        TestNode dead = cluster.node(4);
+        cluster.forget(dead);
+        dead.kill9();
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> cluster.nodes().stream()
+                        .allMatch(node -> "down".equals(Members.liveness(node).get("n4"))));
+
+        JsonNode plan = Operator.evict(at, "n4");
+        // The change can't advance without this member.
+        cluster.node(3).pause();
+        Operator.commit(at, plan);
+        ok(at.post("/v1/cluster/cancel", ""));
+        cluster.node(3).resume();
+        Operator.awaitSettled(cluster.nodes(), 1);
+
+        Operator.insist(at, node -> Operator.evict(node, "n4"));
+        Operator.awaitSettled(cluster.nodes(), 2);
+        Operator.insist(at, node -> Operator.removeByForce(node, "n4"));
+        Operator.awaitSettled(cluster.nodes(), 3);
+    }
+
+    private void assertBackupIsRestoredBy(Program.Build older, TestNode source, EveryKindOfData data) throws Exception {
+        String place = directory.resolve("backup").toString();
+        Program.Run backup = Program.run(directory, "backup", "--to", place, "--url", source.url());
+        assertThat(backup.status()).as(backup.err()).isZero();
+        Path restored = Files.createDirectory(directory.resolve("restored"));
+        try (TestCluster target = TestCluster.start(
+                older, restored, id -> Place.onLoopback(), 1, "--partitions", "8", "--replicas", "1", "--dynamodb")) {
+            Program.Run restore = Program.run(
+                    older, directory, Duration.ofMinutes(2), "restore", "--from", place, "--url", target.urls());
+            assertThat(restore.status()).as(restore.err()).isZero();
+            data.assertReadAt(target.node(1));
+        }
+    }
+
+    /** Leaves deltas in the log of each node of this build. */
+    private void incrementDocument(TestNode node) {
+        for (int i = 0; i < 5; i++) {
+            String name = "increment-" + increments++;
+            ok(Retries.untilAnswered(() -> node.send(
+                    DOCUMENT + "?w=3",
+                    request -> request.headers("Content-Type", JSON, "Idempotency-Key", name)
+                            .method("PATCH", HttpRequest.BodyPublishers.ofString("{\"increment\":{\"/n\":1}}")))));
+        }
+    }
+
+    /** The other owners must not have to make up for anything that the node can't read. */
+    private static void restartAs(Program.Build build, TestCluster cluster, TestNode node, boolean isKilled)
+            throws InterruptedException {
+        if (isKilled) {
+            cluster.forget(node);
+            node.kill9();
+        } else {
+            Draining.of(cluster, node);
+        }
+        int earlierLog = node.log().length();
+        node.upgradeTo(build).start().awaitReady();
+        cluster.remember(node);
+        Members.awaitAllUp(cluster);
+        assertThat(node.log().substring(earlierLog)).doesNotContain("rebuild started", "damaged", " ERROR ");
+    }
+}
