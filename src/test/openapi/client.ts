@@ -115,6 +115,7 @@ export async function useAll(baseUrl: string): Promise<string> {
   await client.POST("/v1/cluster/leave", { body: {} });
   await client.POST("/v1/cluster/replace", { body: { old: "n1", new: "n2" } });
   await client.POST("/v1/cluster/remove", { body: { node: "n1", force: true } });
+  await client.POST("/v1/cluster/evict", { body: { node: "n1" } });
   await client.POST("/v1/cluster/weight", { body: { node: "n1", weight: 200 } });
   await client.POST("/v1/cluster/zone", { body: { node: "n2", zone: "west" } });
   await client.POST("/v1/cluster/replicas", { body: { replicas: 2 } });

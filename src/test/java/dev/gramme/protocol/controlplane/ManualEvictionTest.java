@@ -6,13 +6,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Eviction;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.protocol.backup.sources.BackupSources;
+import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
+import dev.gramme.protocol.controlplane.transition.RingAdoption;
+import dev.gramme.protocol.controlplane.transition.RingBootstrap;
+import dev.gramme.protocol.controlplane.transition.RingTransition;
+import dev.gramme.protocol.controlplane.transition.StagedChanges;
+import dev.gramme.protocol.controlplane.transition.TransitionRules;
+import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange.Kind;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ManualEvictionTest extends EvictionFixture {
@@ -73,6 +90,24 @@ class ManualEvictionTest extends EvictionFixture {
     }
 
     @Test
+    void a_member_that_has_missed_the_end_of_its_join_hands_off_too() {
+        Ring first = topology().settled();
+        NodeId joining = node(6);
+        Ring joined = Claim.change(
+                first,
+                Stream.concat(first.members().values().stream(), Stream.of(new RingMember(joining, "a", 100)))
+                        .toList());
+        Ring evicted = Claim.change(joined, first.members().values()).withEviction(Eviction.of(joining, joined));
+        RingTransition transition = new RingTransition(joining, 1, first, TransitionRules.UNANIMITY);
+        transition.offer(new Proposal(1, node(1), first.version(), joined, new TreeSet<>()), new TreeMap<>());
+        RingAdoption adoption = new RingAdoption(
+                joining, transition, new RingBootstrap(joining, null, new StagedChanges(1, List.of())), 0);
+
+        assertThat(adoption.judge(new RingSnapshot(evicted, null, List.of()), 0, node(1), new TreeMap<>()))
+                .isEqualTo(new RingAdoption.Verdict.AdoptLater(/* isLeftOut= */ true));
+    }
+
+    @Test
     void a_replacement_ends_the_eviction() {
         evict();
         cluster.startToJoin(6, StoredAccessKeys.NONE.table());
@@ -121,9 +156,12 @@ class ManualEvictionTest extends EvictionFixture {
     }
 
     @Test
-    void new_strong_buckets_count_the_evicted_member_as_absent() {
+    void backups_and_new_strong_buckets_count_the_evicted_member_as_absent() {
         evict();
         ClusterView view = cluster.at(2).plane.view();
+        MemberReport report = new MemberReport(node(2), "test", view.ring(), null, Set.of());
+        assertThat(BackupSources.ofCluster(report, List.of(report)).absent()).contains(node(5));
+
         BucketProperties plain = BucketProperties.builder("b").build();
         assertThat(new AbsentMembers(List.of(), view).objectionToStrong(plain)).isEmpty();
         assertThat(new AbsentMembers(List.of(node(4)), view).objectionToStrong(plain))
