@@ -69,7 +69,11 @@ final class OutputQueue {
     private void run() {
         try {
             while (true) {
-                awaitFirst().action.run();
+                try {
+                    awaitFirst().action.run();
+                } catch (OutOfMemoryError lineIsLost) {
+                    // A native node survives this, and its next lines may say why it happened.
+                }
                 removeFirst();
             }
         } catch (InterruptedException e) {

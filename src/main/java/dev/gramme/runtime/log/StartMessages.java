@@ -2,6 +2,7 @@ package dev.gramme.runtime.log;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gramme.runtime.settings.LogStyle;
+import java.io.PrintStream;
 import java.time.Instant;
 
 /**
@@ -20,8 +21,19 @@ public final class StartMessages {
         System.out.print(line("INFO", "", message));
     }
 
+    /** Waits only briefly, because a starting node has no {@link QueuedLogs} yet, and its pipe may be full. */
     public void warn(String message) {
-        System.err.print(line("WARN", "gramme: warning: ", message));
+        PrintStream errors = System.err;
+        String line = line("WARN", "gramme: warning: ", message);
+        try {
+            Thread.ofPlatform()
+                    .name("gramme-output")
+                    .daemon()
+                    .start(() -> errors.print(line))
+                    .join(QueuedHandler.DRAIN_LIMIT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     public void error(String message) {

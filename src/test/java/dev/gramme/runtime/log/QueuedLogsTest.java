@@ -102,6 +102,16 @@ class QueuedLogsTest {
     }
 
     @Test
+    void a_queue_survives_a_write_that_runs_out_of_memory() {
+        OutputQueue queue = OutputQueue.start(nanos::get);
+        Runnable failing = () -> {
+            throw new OutOfMemoryError();
+        };
+        queue.offer(failing, 0, false);
+        assertThat(queue.drain(Duration.ofSeconds(30))).isTrue();
+    }
+
+    @Test
     void a_stall_is_a_problem_while_it_lasts() {
         log.info("waits");
         assertThat(QueuedLogs.problem(meters)).isEmpty();
