@@ -96,7 +96,9 @@ class RollingRestartIT {
         cluster.remember(node);
         Members.awaitAllUp(cluster);
         load.awaitRequests((int) rolling.operations() + REQUESTS_PER_STEP);
-        assertThat(starts(node)).hasSize(2);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(starts(node)).hasSize(2));
         assertThat(starts(node).get(1)).doesNotContain("new actor");
     }
 

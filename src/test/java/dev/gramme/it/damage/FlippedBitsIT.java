@@ -135,7 +135,11 @@ class FlippedBitsIT {
         OwnerComparison.await(cluster, OWNER_PAIRS * PARTITIONS);
         Duration took = Duration.between(begun, Instant.now());
         longest = took.compareTo(longest) > 0 ? took : longest;
-        flips.account(damaged.log().substring(before), scrubReport(damaged));
+        JsonObject scrub = scrubReport(damaged);
+        Awaitility.await("the log is written")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> damaged.metric("gramme_logging_delay_seconds") == 0);
+        flips.account(damaged.log().substring(before), scrub);
         assertThat(wrong).as("after %d flips", flips.count()).isEmpty();
     }
 

@@ -73,6 +73,7 @@ class FullDiskIT {
             assertThat(node.get("/v1/cluster/members").body()).contains("\"writable\":false");
             assertThat(node.status("/q/health/group/cluster")).isEqualTo(503);
             assertThat(node.get("/q/metrics").body()).containsPattern("(?m)^gramme_disk_full 1");
+            node.awaitLog("is full: this node answers reads");
             assertThat(node.log().lines().filter(line -> line.contains("is full: this node answers reads")))
                     .as("reported once, not for each write")
                     .hasSizeBetween(1, 5);
@@ -82,7 +83,7 @@ class FullDiskIT {
             Awaitility.await("writes are accepted again")
                     .atMost(Duration.ofSeconds(20))
                     .until(() -> put(node, "after").statusCode() == 204);
-            assertThat(node.log()).contains("has room again");
+            node.awaitLog("has room again");
             acknowledged.add("after");
             indeterminate.forEach((key, token) -> {
                 HttpResponse<String> retried = put(node, key, "Idempotency-Key", token);

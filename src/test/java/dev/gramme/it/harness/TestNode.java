@@ -1,5 +1,6 @@
 package dev.gramme.it.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.gramme.it.torture.WrongClock;
@@ -290,6 +291,12 @@ public final class TestNode implements AutoCloseable {
         }
     }
 
+    /** Waits until the log has this text. */
+    public void awaitLog(String text) {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(log()).contains(text));
+    }
+
+    /** A running node writes its log asynchronously, so the latest lines may be missing: see {@link #awaitLog}. */
     public String log() {
         try {
             return Files.readString(log);

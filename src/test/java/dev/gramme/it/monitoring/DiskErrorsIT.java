@@ -141,7 +141,7 @@ class DiskErrorsIT {
             node.start().awaitReady();
 
             assertThat(served(node)).isGreaterThan(KEYS / 2);
-            assertThat(node.log()).contains("Damage found: the file " + file);
+            node.awaitLog("Damage found: the file " + file);
         }
     }
 

@@ -90,9 +90,8 @@ class DoctorIT {
                 "--log-format=json",
                 "--tls=" + file("tls/gramme"),
                 "--first-key-file=" + file("admin.key"));
-        assertThat(cluster.nodes())
-                .as("a node that is ready has logged its rebuild, however short")
-                .allMatch(node -> node.log().contains("rebuild started"));
+        // A node logs its rebuild, however short.
+        cluster.nodes().forEach(node -> node.awaitLog("rebuild started"));
         Members.awaitAllUp(cluster);
         configure("carts", "{\"conflictPolicy\":\"last-write-wins\"}");
         configure("orders", "{\"conflictPolicy\":\"last-write-wins\",\"changes\":\"keys\"}");
