@@ -226,11 +226,13 @@ class BatchResourceTest {
 
     @Test
     void a_large_batch_leaves_room_for_the_requests_of_others() throws Exception {
-        // The first request takes longest, and the server closes connections on which nothing happens for two seconds.
+        // The server closes a connection after six silent seconds, so warm it up, and keep the batch short.
+        run(operation("put", "k0").put("text", "v"));
+        int size = BatchRun.AT_ONCE + 10;
         given().get("/v1/kv/b/other").then().statusCode(404);
         CompletableFuture<Void> puts = new CompletableFuture<>();
         node.requests().holdPuts(puts);
-        String batch = IntStream.range(0, BatchResource.MAX_OPERATIONS)
+        String batch = IntStream.range(0, size)
                 .mapToObj(i -> operation("put", "k" + i).put("text", "v").encode())
                 .collect(Collectors.joining("\n"));
         CompletableFuture<Response> answer =
@@ -243,8 +245,7 @@ class BatchResourceTest {
 
         assertEquals(BatchRun.AT_ONCE, node.requests().heldPuts());
         puts.complete(null);
-        assertEquals(
-                BatchResource.MAX_OPERATIONS, answer.get().asString().lines().count());
-        assertEquals(BatchResource.MAX_OPERATIONS, node.keys());
+        assertEquals(size, answer.get().asString().lines().count());
+        assertEquals(size, node.keys());
     }
 }
