@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.protocol.dataplane.DataPlane;
 import static dev.gramme.protocol.dataplane.MiniCluster.options;
 import static dev.gramme.protocol.dataplane.MiniCluster.texts;
 import static dev.gramme.protocol.dataplane.MiniCluster.with;
@@ -85,7 +86,7 @@ class WipedFirstNodeWritesTest {
     }
 
     @Test
-    void data_is_handed_on_slowly() {
+    void data_is_handed_on_page_by_page() {
         alone();
         for (int i = 0; i < 100; i++) {
             writesAlone(key(i));
@@ -95,8 +96,9 @@ class WipedFirstNodeWritesTest {
         }
         long before = five.count(MetricEvent.HINT_STORED);
         five.setTopology(first, Topologies.of(2, five.ring, null, null, false, new BitSet()));
-        five.pass(45);
-        assertTrue(five.count(MetricEvent.HINT_STORED) - before < 300, "all 100 keys have hints for three owners");
+        five.pass(DataPlane.TICK_MILLIS);
+        long hints = five.count(MetricEvent.HINT_STORED) - before;
+        assertTrue(hints > 0 && hints < 300, hints + " of 300 hints");
     }
 
     @Test
