@@ -1,6 +1,5 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.protocol.dataplane.DataPlane;
 import static dev.gramme.protocol.dataplane.MiniCluster.options;
 import static dev.gramme.protocol.dataplane.MiniCluster.texts;
 import static dev.gramme.protocol.dataplane.MiniCluster.with;
@@ -20,6 +19,7 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
