@@ -1,10 +1,9 @@
-import { randomUUID } from "node:crypto";
 import { type CallOptions, withQuery } from "./arguments.js";
 import type { Keyspace } from "./keyspace.js";
 import { type Operation, toJson } from "./operation.js";
 import type { Answer } from "./transport/answer.js";
-import { RETRY_WINDOW_MILLIS } from "./transport/attempts.js";
 import type { Call } from "./transport/call.js";
+import type { Request } from "./transport/request.js";
 
 /** Fewer operations go alone, each to an owner of its key. */
 const MIN_OPERATIONS = 8;
@@ -12,25 +11,22 @@ const MAX_OPERATIONS = 100;
 const MAX_BYTES = 256 << 10;
 const MAX_BATCHES_IN_FLIGHT = 8;
 const MAX_SINGLES_IN_FLIGHT = 32;
+/** A second copy of many writes is costly. */
+const WRITE_HEDGE_MILLIS = 500;
 
-/** Runs only gets or only puts, and returns their answers in order. The timeout applies to each batch. */
-export async function sendAll<T>(
-  keyspace: Keyspace<T>,
-  operations: Operation[],
-  options: CallOptions,
-): Promise<Answer[]> {
-  const { transport } = keyspace;
-  const onlyReads = operations.every(({ op }) => op === "get");
-  // A put may be sent again alone, and the cluster must still recognise it then.
-  const timeoutMillis = Math.min(
-    options.timeoutMillis ?? transport.timeoutMillis,
-    onlyReads ? Infinity : RETRY_WINDOW_MILLIS,
-  );
-  const keyed = onlyReads ? operations : operations.map((put) => ({ ...put, idempotencyKey: randomUUID() }));
-  const answers = await mapConcurrently(inBatches(keyed), MAX_BATCHES_IN_FLIGHT, (batch) =>
-    transport.call({ signal: options.signal, timeoutMillis }, (call) => sendBatch(keyspace, call, batch, onlyReads)),
+/** Returns the answers in order. The timeout applies to each batch. */
+export async function readAll<T>(keyspace: Keyspace<T>, gets: Operation[], options: CallOptions): Promise<Answer[]> {
+  const answers = await mapConcurrently(inBatches(gets), MAX_BATCHES_IN_FLIGHT, (batch) =>
+    keyspace.transport.call(options, (call) => readBatch(keyspace, call, batch)),
   );
   return answers.flat();
+}
+
+/** The timeout applies to each batch. */
+export async function writeAll<T>(keyspace: Keyspace<T>, puts: Operation[], options: CallOptions): Promise<void> {
+  await mapConcurrently(inBatches(puts), MAX_BATCHES_IN_FLIGHT, (batch) =>
+    keyspace.transport.call(options, (call) => writeBatch(keyspace, call, batch)),
+  );
 }
 
 function inBatches(operations: Operation[]): Operation[][] {
@@ -51,24 +47,31 @@ function inBatches(operations: Operation[]): Operation[][] {
   return batches;
 }
 
-async function sendBatch<T>(
-  keyspace: Keyspace<T>,
-  call: Call,
-  batch: Operation[],
-  onlyReads: boolean,
-): Promise<Answer[]> {
+function batchRequest(quorum: string | undefined): Request {
+  const headers = { "content-type": "application/json" };
+  return { method: "POST", path: withQuery("/v1/batch", { quorum }), headers, takesTimeout: true };
+}
+
+function writeBatch<T>(keyspace: Keyspace<T>, call: Call, batch: Operation[]): Promise<unknown> {
+  const { transport, bucket } = keyspace;
+  if (batch.length < MIN_OPERATIONS) return mapConcurrently(batch, batch.length, (put) => keyspace.send(call, put));
+  const leastDelayMillis = Math.min(WRITE_HEDGE_MILLIS, Math.ceil(call.timeoutMillis / 4));
+  return transport.send(call, {
+    ...batchRequest(transport.quorum),
+    operations: batch.map(toJson),
+    hedge: { kind: `putAll ${bucket}`, dated: true, leastDelayMillis },
+  });
+}
+
+async function readBatch<T>(keyspace: Keyspace<T>, call: Call, batch: Operation[]): Promise<Answer[]> {
   const { transport, bucket } = keyspace;
   let results: Answer[] = [];
   if (batch.length >= MIN_OPERATIONS) {
-    const json = batch.map((operation) => ({ ...toJson(operation), ...(onlyReads && { resolve: "siblings" }) }));
     const answer = await transport.send(call, {
-      method: "POST",
-      path: withQuery("/v1/batch", { quorum: transport.quorum }),
-      headers: { "content-type": "application/json" },
-      body: Buffer.from(JSON.stringify(json)),
-      hedge: onlyReads ? { kind: `getAll ${bucket}`, dated: false } : undefined,
-      takesTimeout: true,
-      onlyReads,
+      ...batchRequest(transport.quorum),
+      body: Buffer.from(JSON.stringify(batch.map((get) => ({ ...toJson(get), resolve: "siblings" })))),
+      hedge: { kind: `getAll ${bucket}`, dated: false },
+      onlyReads: true,
     });
     results = answer.split();
   }

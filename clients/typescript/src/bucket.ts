@@ -1,5 +1,5 @@
 import { CALL_OPTIONS, type CallOptions, checkName, checkOptions, type Key, keyBytes, withQuery } from "./arguments.js";
-import { sendAll } from "./batches.js";
+import { readAll, writeAll } from "./batches.js";
 import type { Change } from "./change.js";
 import { GrammeError, ignoreFailedCondition, OutcomeUnknownError } from "./errors.js";
 import { Feed } from "./feed.js";
@@ -61,7 +61,7 @@ export class Bucket<T> {
   async lookupAll(keys: readonly Key[], options: CallOptions = {}): Promise<Lookup<T>[]> {
     checkOptions(options, CALL_OPTIONS);
     const gets = keys.map((key) => this.#keyspace.operation("get", key));
-    return (await sendAll(this.#keyspace, gets, options)).map((answer, index) =>
+    return (await readAll(this.#keyspace, gets, options)).map((answer, index) =>
       this.#lookupOf(keys[index] ?? "", answer),
     );
   }
@@ -89,7 +89,7 @@ export class Bucket<T> {
       // JavaScript can pass the conditions that the type leaves out.
       if (ifMatch || ifAbsent)
         await this.#keyspace.transport.call(options, (call) => this.#keyspace.requireStrong(call, "a condition"));
-      await sendAll(this.#keyspace, [...lastOfEachKey.values()], options);
+      await writeAll(this.#keyspace, [...lastOfEachKey.values()], options);
     } catch (error) {
       if (!(error instanceof GrammeError)) throw error;
       throw new OutcomeUnknownError(`some values may have been written: ${error.message}`, error.status, error.problem);

@@ -15,7 +15,6 @@ export interface Operation extends Fields {
   body?: Buffer | undefined;
   /** Replaces the body if the cluster can't compare instants. */
   bodyAsText?: Buffer;
-  idempotencyKey?: string;
   returnsValue?: boolean;
 }
 
@@ -36,13 +35,7 @@ export function toRequest(operation: Operation, quorum: string | undefined): Req
     dated: op === "delete" || body !== undefined,
     leastDelayMillis: returnsValue ? RESULT_HEDGE_MILLIS : 0,
   };
-  const common = {
-    target: { bucket, key },
-    hedge,
-    body,
-    idempotencyKey: operation.idempotencyKey,
-    takesTimeout: true,
-  };
+  const common = { target: { bucket, key }, hedge, body, takesTimeout: true };
   // Only a batch takes an exact expiry.
   if (operation.expires) {
     const headers = { "content-type": "application/json" };
@@ -51,7 +44,7 @@ export function toRequest(operation: Operation, quorum: string | undefined): Req
       method: "POST",
       path: withQuery("/v1/batch", { quorum }),
       headers,
-      operation: toJson(operation),
+      operations: [toJson(operation)],
     };
   }
   const path = `/v1/kv/${(sort ? [bucket, key, sort] : [bucket, key]).map(percentEncode).join("/")}`;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { json } from "node:stream/consumers";
+import { json, text } from "node:stream/consumers";
 import { test } from "node:test";
 import { connect } from "../src/index.js";
-import { answering, fakeNode, forwarding, newBucket } from "./support.js";
+import { clusterUrls, fakeNode, forwarding, newBucket, until } from "./support.js";
 
 const KEYS = Array.from({ length: 20 }, (_, index) => `k/${index}`);
 
@@ -23,18 +23,43 @@ test("many keys share a request, and read as they do alone", async (t) => {
   assert.deepEqual(found[2], await bucket.lookup("k/2"));
 });
 
-test("a put that fails in its batch is sent again with its idempotency key", async (t) => {
-  let batch: { idempotencyKey: string }[] = [];
+type Put = { idempotencyKey: string };
+
+test("only the put that fails in its batch is sent again, with its idempotency key", async (t) => {
+  const batches: Put[][] = [];
   const node = await fakeNode(t, async (response, request) => {
-    node.handler = answering(204);
-    batch = (await json(request)) as typeof batch;
+    const batch = (await json(request)) as Put[];
+    batches.push(batch);
     response.end(JSON.stringify(batch.map((_, index) => ({ status: index === 3 ? 503 : 204 }))));
   });
   await connect(node.url)
     .bucket("b")
     .putAll(KEYS.map((key) => [key, 1]));
-  assert.deepEqual(
-    node.requests.slice(1).map(({ headers }) => headers["idempotency-key"]),
-    [batch[3]?.idempotencyKey],
-  );
+  assert.equal(new Set(batches[0]?.map(({ idempotencyKey }) => idempotencyKey)).size, KEYS.length);
+  assert.deepEqual(batches.at(-1), [batches[0]?.[3]]);
+});
+
+test("a delayed batch does not undo many later writes", async (t) => {
+  const proxy = await fakeNode(t, forwarding());
+  const [url = ""] = clusterUrls().split(",");
+  const name = await newBucket({ conflictPolicy: "last-write-wins" });
+  const direct = connect(url).bucket<number>(name);
+  let delayed = "";
+  proxy.handler = async (response, request) => {
+    if (request.method === "GET") return forwarding()(response, request);
+    delayed = await text(request);
+    return response.writeHead(502).end();
+  };
+  const unlucky = connect(proxy.url, { remote: url, discovery: false }).bucket<number>(name);
+  // A client dates its writes once it knows the ring.
+  await until(async () => {
+    await unlucky.get("k/0");
+    await unlucky.putAll(KEYS.map((key) => [key, -1]));
+    return delayed.includes('"attempt"');
+  });
+  for (let count = 1; count <= 40; count++) await direct.put("k/0", count);
+  const headers = { "content-type": "application/json" };
+  const results = await (await fetch(`${url}/v1/batch`, { method: "POST", headers, body: delayed })).json();
+  assert.equal((results as unknown[]).length, KEYS.length);
+  assert.equal(await direct.get("k/0"), 40);
 });

@@ -8,6 +8,7 @@ import {
   RequestFailedError,
 } from "../errors.js";
 import { Answer } from "./answer.js";
+import { WriteBatch } from "./batch.js";
 import { backoffMillis, type Call } from "./call.js";
 import { AttemptTimes } from "./clock.js";
 import type { Exchange, HttpRequest } from "./connections.js";
@@ -15,7 +16,7 @@ import type { Nodes } from "./nodes.js";
 import type { Request } from "./request.js";
 
 /** A key in a strong bucket remembers all requests for 15 s. The rest is for delays and clock skew. */
-export const RETRY_WINDOW_MILLIS = 10_000;
+const RETRY_WINDOW_MILLIS = 10_000;
 /** The share of the timeout that one node gets. It leaves time for a third node if two do not answer. */
 const PATIENCE = 0.3;
 /** A second copy of a larger request would only slow the first one down. */
@@ -35,7 +36,8 @@ interface Copy extends Exchange {
  * share an idempotency key, and if any may have been applied, a failure is reported as an unknown outcome.
  */
 export class Attempts {
-  readonly #idempotencyKey: string;
+  readonly #idempotencyKey = randomUUID();
+  readonly #batch: WriteBatch | undefined;
   readonly #isWrite: boolean;
   readonly #timeoutMillis: number;
   readonly #deadlineMillis: number;
@@ -62,7 +64,7 @@ export class Attempts {
     private readonly request: Request,
     private readonly authorization: string,
   ) {
-    this.#idempotencyKey = request.idempotencyKey ?? randomUUID();
+    this.#batch = request.operations && new WriteBatch(request.operations, this.#idempotencyKey);
     this.#isWrite = request.method !== "GET" && !request.onlyReads;
     const windowMillis = request.retryWindowMillis ?? (this.#isWrite ? RETRY_WINDOW_MILLIS : Infinity);
     this.#timeoutMillis = Math.min(call.timeoutMillis, windowMillis);
@@ -107,7 +109,8 @@ export class Attempts {
     if (!answer) this.#overdue.add(copy);
     else if (answer.isSuccess) this.#verdict = answer;
     else this.#failed(answer);
-    this.#isResendStored ||= answer?.isSuccess === true && !copy.isFirst;
+    // The writes of a batch may each have been won by another copy.
+    this.#isResendStored ||= answer?.isSuccess === true && !copy.isFirst && !this.#batch;
   }
 
   get #mayStillAct(): boolean {
@@ -137,14 +140,16 @@ export class Attempts {
       leftMillis,
       (needsMore ? 1 : PATIENCE) * this.#timeoutMillis + (this.request.holdMillis ?? 0),
     );
+    const batch = this.#batch;
+    const writes = batch?.next();
     const { answer, timely, cancel } = this.nodes.send(
       url,
-      this.#copy(patienceMillis),
+      this.#copy(patienceMillis, writes),
       this.authorization,
       patienceMillis,
       leftMillis,
     );
-    const result = this.request.operation ? answer.then(onlyResult) : answer;
+    const result = batch && writes ? answer.then((response) => batch.settle(writes, response)) : answer;
     this.#askedInRound.add(url);
     this.#inFlight.set(url, {
       url,
@@ -163,17 +168,17 @@ export class Attempts {
   #remind(winner: string): void {
     if (!this.#times || this.#isResendStored || !this.#mayStillAct) return;
     const patienceMillis = PATIENCE * this.#timeoutMillis;
-    this.nodes.send(winner, this.#copy(patienceMillis), this.authorization, patienceMillis);
+    this.nodes.send(winner, this.#copy(patienceMillis, this.#batch?.next()), this.authorization, patienceMillis);
   }
 
-  #copy(patienceMillis: number): HttpRequest {
-    const { method, operation, takesTimeout } = this.request;
+  #copy(patienceMillis: number, writes: object[] | undefined): HttpRequest {
+    const { method, takesTimeout } = this.request;
     // The node gives up first, and can then say whether it has written anything.
     const timeout = Math.min(MAX_NODE_TIMEOUT_MILLIS, Math.max(1, Math.floor((patienceMillis * 2) / 3)));
     const path = takesTimeout ? withQuery(this.request.path, { timeout }) : this.request.path;
     const [idempotencyKey, attempt] = [this.#idempotencyKey, this.#times?.nextHeader()];
-    if (operation)
-      return { ...this.request, path, body: Buffer.from(JSON.stringify([{ ...operation, idempotencyKey, attempt }])) };
+    if (writes)
+      return { ...this.request, path, body: Buffer.from(JSON.stringify(writes.map((each) => ({ ...each, attempt })))) };
     const headers = {
       ...this.request.headers,
       ...(this.#isWrite && { "idempotency-key": idempotencyKey }),
@@ -274,9 +279,4 @@ export class Attempts {
     }
     return new (status === 412 ? ConditionFailedError : RequestFailedError)(message, status, problem, options);
   }
-}
-
-function onlyResult(batch: Answer): Answer {
-  if (!batch.isSuccess) return batch;
-  return batch.split()[0] ?? Answer.none(batch.url, true, "the response is not that of a Gramme node");
 }

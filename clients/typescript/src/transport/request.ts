@@ -11,10 +11,8 @@ export interface Request extends HttpRequest {
   hedge?: { kind: string; dated: boolean; leastDelayMillis?: number } | undefined;
   /** Marks a POST that writes nothing. */
   onlyReads?: boolean;
-  /** Only for a write that was first sent in a batch. */
-  idempotencyKey?: string | undefined;
-  /** Sent as a batch of one, in place of the body. */
-  operation?: object;
+  /** Writes of different keys, which are sent as a batch in place of the body. */
+  operations?: object[];
   /** Whether the node takes the parameter `timeout`. */
   takesTimeout?: boolean;
   /** How long the node may hold the request on purpose. */
