@@ -386,6 +386,7 @@ class ChangesTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     @Tag("slow")
+    @Timeout(300) // It starts two JVMs.
     void watch_ends_when_its_reader_leaves_and_fails_when_its_disk_is_full() throws Exception {
         history("piped").put("k", "1");
         ProcessBuilder watch = new ProcessBuilder(

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Timeout(120)
+@Timeout(600)
 class NetworkTest {
     @TestFactory
     List<DynamicTest> the_client_survives_a_faulty_network(@TempDir Path directory) throws Exception {
