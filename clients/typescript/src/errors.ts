@@ -67,9 +67,10 @@ export function isTransient(status: number): boolean {
   return status === 0 || status === 408 || status === 429 || status >= 500;
 }
 
-/** Whether either side of a connection has refused the other's certificate. */
+/** Whether either side of a connection has refused the other's certificate. An expired one is an outage. */
 export function isCertificateRefusal(cause: unknown): boolean {
-  return /CERT|LEAF_SIGNATURE|UNKNOWN_CA|INVALID_CA/.test(`${(cause as { code?: string } | undefined)?.code}`);
+  const code = `${(cause as { code?: string } | undefined)?.code}`;
+  return /CERT|LEAF_SIGNATURE|UNKNOWN_CA|INVALID_CA/.test(code) && !/HAS_EXPIRED|NOT_YET_VALID/.test(code);
 }
 
 /** A handler for `catch` that turns a failed condition into `undefined`. */

@@ -14,11 +14,13 @@ from gramme._clock import monotonic
 _CHUNK_BYTES = 1 << 16
 _NOT_READY = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 _TLS_REFUSAL = re.compile(r"CERTIFICATE|UNKNOWN_CA|HANDSHAKE_FAILURE|PROTOCOL_VERSION|WRONG_VERSION")
+_OUTDATED = re.compile(r"has expired|not yet valid")
+"""A node with such a certificate is merely unavailable until it is renewed."""
 
 
 def is_refused_by_tls(error: BaseException) -> bool:
     """Whether the two sides disagree on certificates or on the protocol, which no retry can cure."""
-    return isinstance(error, ssl.SSLError) and bool(_TLS_REFUSAL.search(str(error)))
+    return isinstance(error, ssl.SSLError) and bool(_TLS_REFUSAL.search(str(error))) and not _OUTDATED.search(str(error))
 
 
 class Connection(ABC):

@@ -66,18 +66,27 @@ public final class NetworkCases {
 
     private final Language language;
     private final Path directory;
-    private final SSLContext tls = SSLContext.getInstance("TLS");
+    private final SSLContext tls;
+    private final SSLContext expiredTls;
 
     private NetworkCases(Language language, Path directory) throws Exception {
         this.language = language;
         this.directory = directory;
         authority("another");
-        CertificateAuthority.Issued issued = authority("own").issue("own", List.of(FIRST, NAME), LIFE);
+        CertificateAuthority own = authority("own");
+        tls = serverTls(own, LIFE);
+        expiredTls = serverTls(own, Duration.ofSeconds(-10));
+        warmUp();
+    }
+
+    private static SSLContext serverTls(CertificateAuthority authority, Duration life) throws Exception {
+        CertificateAuthority.Issued issued = authority.issue("own", List.of(FIRST, NAME), life);
+        SSLContext tls = SSLContext.getInstance("TLS");
         PemKeyCertOptions keys = new PemKeyCertOptions()
                 .setCertValue(Buffer.buffer(issued.certificate()))
                 .setKeyValue(Buffer.buffer(issued.key()));
         tls.init(keys.getKeyManagerFactory(null).getKeyManagers(), null, null);
-        warmUp();
+        return tls;
     }
 
     /** On a busy machine, a JVM's first handshakes take seconds, which must not count against a client's timeout. */
@@ -170,7 +179,8 @@ public final class NetworkCases {
         Path ca = script.has("ca") ? directory.resolve(script.get("ca").asText() + ".crt") : null;
         boolean usesName = script.path("dns").asBoolean();
         String origin = (ca == null ? "http://" : "https://") + (usesName ? NAME : FIRST);
-        try (FaultyProxy proxy = new FaultyProxy(FIRST, 0, ca == null ? null : tls);
+        SSLContext served = script.has("expired") ? expiredTls : tls;
+        try (FaultyProxy proxy = new FaultyProxy(FIRST, 0, ca == null ? null : served);
                 FaultyProxy second = usesName ? secondProxy(proxy.port()) : null;
                 Client client = language.connect(origin + ":" + proxy.port(), TIMEOUT_MILLIS, ca)) {
             for (JsonNode step : script.required("steps")) {
@@ -214,7 +224,7 @@ public final class NetworkCases {
             String command = step.required("ask").asText();
             String expected = step.required("gives").asText();
             long end = System.nanoTime() + (step.has("eventually") ? TimeUnit.SECONDS.toNanos(75) : 0);
-            String result = ask(client, command, description);
+            String result = expected.equals("transient") ? client.ask(command) : ask(client, command, description);
             while (!result.equals(expected) && System.nanoTime() < end) {
                 Thread.sleep(100);
                 result = ask(client, command, description);

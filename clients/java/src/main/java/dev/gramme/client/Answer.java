@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -159,6 +161,11 @@ record Answer(
 
     /** Whether either side has refused the other's certificate. Only the message names the peer's alert. */
     boolean isCertificateRefused() {
+        for (Throwable reason = cause; reason != null; reason = reason.getCause()) {
+            if (reason instanceof CertificateExpiredException || reason instanceof CertificateNotYetValidException) {
+                return false; // The node is merely unavailable until its certificate is renewed.
+            }
+        }
         return cause instanceof SSLHandshakeException
                 && (cause.getCause() instanceof CertificateException
                         || String.valueOf(cause.getMessage()).matches(".*fatal alert: .*(certificate|unknown_ca).*"));
