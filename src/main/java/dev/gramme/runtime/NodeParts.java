@@ -55,7 +55,6 @@ import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -208,7 +207,10 @@ final class NodeParts {
     /** The keys that the last run has saved, and those that the operator has put on this machine. */
     private StoredAccessKeys storedAccessKeys(NewKeyFile newKeys, long bootId) {
         boolean mayLack = persistedTopology == null
-                || IntStream.range(0, settings.partitions()).anyMatch(storage.incompletePartitions()::isIncomplete);
+                || PersistedAccessKeys.mayLack(
+                        settings.self(),
+                        persistedTopology.table().settled(),
+                        storage.incompletePartitions()::isIncomplete);
         StoredAccessKeys saved = PersistedAccessKeys.load(storage, mayLack, bootId);
         AccessKeyTable all = newKeys.addTo(saved.table());
         return saved.withTable(settings.firstKey() == null ? all : all.installed(settings.firstKey()));

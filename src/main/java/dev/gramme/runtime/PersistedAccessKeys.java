@@ -3,15 +3,30 @@ package dev.gramme.runtime;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /** Reads the access keys that this node saved in its data directory before it last stopped. */
 final class PersistedAccessKeys {
     private PersistedAccessKeys() {}
+
+    /**
+     * Whether the node may have lost a disk, and has not caught up since. Only its own partitions tell, because the
+     * others stay incomplete from its first start on.
+     */
+    static boolean mayLack(NodeId self, Ring ring, IntPredicate isIncomplete) {
+        int[] owned = IntStream.range(0, ring.partitions())
+                .filter(p -> ring.owns(self, p))
+                .toArray();
+        return owned.length == 0 || IntStream.of(owned).anyMatch(isIncomplete);
+    }
 
     /**
      * The keys on the disk. If their file is damaged, the table is empty but not open: the node refuses clients until
