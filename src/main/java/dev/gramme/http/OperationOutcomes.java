@@ -12,6 +12,7 @@ import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class OperationOutcomes {
     private static final String BUCKETS = "gramme.failed-buckets";
     private static final String SENDER = "gramme.refused-sender";
     private static final Pattern NAME = Pattern.compile("[\\w.…-]{1,255}");
+    private static final Pattern SHORT_TIMEOUT = Pattern.compile("[?&]timeout=(\\d{1,3})(?:&|$)");
 
     /** A client that disconnects sooner has probably got its answer from another node. */
     static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -89,8 +91,22 @@ public final class OperationOutcomes {
      */
     public void failed(RoutingContext http, String bucket, @Nullable Explained failure) {
         if (failure != null && !(failure.type().isRefusal() && isFromConsole(http))) {
-            tally.addFailure(failure, NAME.matcher(bucket).matches() ? bucket : "", senderOf(http), System.nanoTime());
+            tally.addFailure(
+                    withShortTimeout(failure, http),
+                    NAME.matcher(bucket).matches() ? bucket : "",
+                    senderOf(http),
+                    System.nanoTime());
         }
+    }
+
+    /** The client knows its own timeout, but an operator would look for the cause in the cluster. */
+    private static Explained withShortTimeout(Explained failure, RoutingContext http) {
+        Matcher timeout = SHORT_TIMEOUT.matcher(KeyPathFilter.uri(http));
+        if (failure.type().isRefusal() || !timeout.find()) {
+            return failure;
+        }
+        String detail = "the client allowed only " + timeout.group(1) + " ms; " + failure.detail();
+        return new Explained(failure.type(), detail, failure.hint());
     }
 
     /** Answers and counts a request that reaches no resource. */

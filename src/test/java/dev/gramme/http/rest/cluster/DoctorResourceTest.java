@@ -16,6 +16,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +37,8 @@ class DoctorResourceTest {
     @BeforeEach
     void start(@TempDir Path directory) {
         server = new RestServer(directory, Map.of("dynamodb", "true"));
+        // The first diagnosis is slow, and failures are only reported while they are recent.
+        doctor();
     }
 
     @AfterEach
@@ -55,8 +58,12 @@ class DoctorResourceTest {
                 .body();
     }
 
+    /** On a busy machine, the node's first report may miss its deadline. */
     private String doctor() {
-        return send("GET", "/v1/cluster/doctor", "");
+        return Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> send("GET", "/v1/cluster/doctor", ""), answer -> !answer.contains("no-report"));
     }
 
     private double count(String name) {
@@ -110,6 +117,16 @@ class DoctorResourceTest {
         }
         assertThat(count("gramme.operations.refused")).isEqualTo(15);
         assertThat(doctor()).contains("5 operations on shop", "5 operations on gone", "5 operations on typo");
+    }
+
+    @Test
+    void a_failure_names_a_short_timeout(@TempDir Path directory) {
+        server.close();
+        server = new RestServer(directory, Map.of("replicas", "3"));
+        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            send("PUT", "/v1/kv/ledger/k?w=3&timeout=1", "1");
+            assertThat(doctor()).contains("on ledger from 127.0.0.1: the client allowed only 1 ms");
+        });
     }
 
     @Test
