@@ -20,7 +20,9 @@ _OUTDATED = re.compile(r"has expired|not yet valid")
 
 def is_refused_by_tls(error: BaseException) -> bool:
     """Whether the two sides disagree on certificates or on the protocol, which no retry can cure."""
-    return isinstance(error, ssl.SSLError) and bool(_TLS_REFUSAL.search(str(error))) and not _OUTDATED.search(str(error))
+    return (
+        isinstance(error, ssl.SSLError) and bool(_TLS_REFUSAL.search(str(error))) and not _OUTDATED.search(str(error))
+    )
 
 
 class Connection(ABC):
