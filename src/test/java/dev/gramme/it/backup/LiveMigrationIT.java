@@ -44,7 +44,8 @@ import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /**
  * Moves a table between two clusters while it is being written, and kills the command and a node of the target on the
- * way. {@code -Dmigration.items=100000 -Dmigration.rate=200 -Dmigration.nodes=3} is the full size.
+ * way. {@code -Dmigration.items=100000 -Dmigration.rate=200 -Dmigration.nodes=3} is the full size. On two cores, add
+ * {@code -Dmigration.sourceNodes=1}.
  */
 @Tag("native-in-ci")
 @Tag("mostly-waits")
@@ -52,8 +53,8 @@ class LiveMigrationIT {
     private static final int ITEMS = Integer.getInteger("migration.items", 600);
     private static final int RATE = Integer.getInteger("migration.rate", 10);
     private static final int NODES = Integer.getInteger("migration.nodes", 1);
+    private static final int SOURCE_NODES = Integer.getInteger("migration.sourceNodes", NODES);
     private static final Duration LIMIT = Duration.ofMinutes(3 + ITEMS / 5_000);
-    private static final String[] FLAGS = {"--dynamodb", "--partitions", "8", "--replicas", "" + Math.min(3, NODES)};
 
     @TempDir
     private Path directory;
@@ -70,8 +71,8 @@ class LiveMigrationIT {
 
     @Test
     void the_tables_end_equal() throws Exception {
-        try (TestCluster from = cluster("from");
-                TestCluster to = cluster("to")) {
+        try (TestCluster from = cluster("from", SOURCE_NODES);
+                TestCluster to = cluster("to", NODES)) {
             DynamoDbClient source = DynamoDb.at(from.node(1), "any", "any");
             DynamoDbClient target = DynamoDb.at(to.node(1), "any", "any");
             TableClient writer = create(from, source, ITEMS);
@@ -120,7 +121,7 @@ class LiveMigrationIT {
 
     @Test
     void the_import_stops_when_its_table_is_deleted() throws Exception {
-        try (TestCluster cluster = cluster("deleted")) {
+        try (TestCluster cluster = cluster("deleted", NODES)) {
             DynamoDbClient sdk = DynamoDb.at(cluster.node(1), "any", "any");
             create(cluster, sdk, 1);
             String url = cluster.node(1).url();
@@ -135,7 +136,7 @@ class LiveMigrationIT {
 
     @Test
     void of_two_watchers_one_delivers_and_the_other_continues_where_it_stops() throws Exception {
-        try (TestCluster cluster = cluster("watched");
+        try (TestCluster cluster = cluster("watched", NODES);
                 FakeNode handler = new FakeNode()) {
             TableClient writer = create(cluster, DynamoDb.at(cluster.node(1), "any", "any"), 0);
             String watch = "watch orders --count 2 --batch-size 1 --after start --post " + handler.url() + " -u "
@@ -156,8 +157,15 @@ class LiveMigrationIT {
         }
     }
 
-    private TestCluster cluster(String name) throws IOException {
-        return TestCluster.start(Files.createDirectory(directory.resolve(name)), NODES, FLAGS);
+    private TestCluster cluster(String name, int nodes) throws IOException {
+        return TestCluster.start(
+                Files.createDirectory(directory.resolve(name)),
+                nodes,
+                "--dynamodb",
+                "--partitions",
+                "8",
+                "--replicas",
+                "" + Math.min(3, nodes));
     }
 
     private static TableClient create(TestCluster cluster, DynamoDbClient sdk, int items) throws Exception {
