@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -117,9 +118,6 @@ public final class SetBucketCommand extends ClientCommand {
 
     @Override
     public Integer call() {
-        bucket = tableFlag
-                .forWriting(bucket, restClient, RestClient.DEFAULT_PATIENCE)
-                .bucket();
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
         fields.put(BucketProperty.POLICY.name(), conflictPolicy);
         fields.put(BucketProperty.RESOLVE.name(), resolve);
@@ -128,20 +126,29 @@ public final class SetBucketCommand extends ClientCommand {
         fields.put(BucketProperty.QUORUM.name(), quorum);
         fields.put(BucketProperty.TTL.name(), ttl);
         fields.put(BucketProperty.RECORDS.name(), records ? true : null);
-        fields.put(BucketProperty.INDEXES.name(), indexes());
         fields.put(BucketProperty.CHANGES.name(), changes);
         fields.put("shards", shards);
         fields.put("consistency", consistency);
+        require(
+                changesIndexes() || fields.values().stream().anyMatch(Objects::nonNull),
+                "Nothing to change. Name at least one property.");
+        bucket = tableFlag
+                .forWriting(bucket, restClient, RestClient.DEFAULT_PATIENCE)
+                .bucket();
+        fields.put(BucketProperty.INDEXES.name(), indexes());
         BucketChange change = Json.fromFields(fields, BucketChange.class);
-        require(!Json.tree(change).isEmpty(), "Nothing to change. Name at least one property.");
         Bucket properties = restClient.put(RestPaths.bucketPath(bucket), change, Bucket.class);
         output.print(properties, BucketGroup.text(properties));
         return ExitStatus.OK;
     }
 
+    private boolean changesIndexes() {
+        return !addedIndexes.isEmpty() || !droppedIndexes.isEmpty();
+    }
+
     /** Returns all indexes that the bucket is to have; null to leave them alone. */
     private @Nullable Map<String, List<String>> indexes() {
-        if (addedIndexes.isEmpty() && droppedIndexes.isEmpty()) {
+        if (!changesIndexes()) {
             return null;
         }
         Map<String, List<String>> indexes =
