@@ -208,7 +208,16 @@ public final class SimCluster {
 
     /** Returns a cluster of four nodes with 16 partitions, not yet started, that is like {@link #withoutPurges}. */
     public static SimCluster forCosts(Randomness dice, Tampering tampering, Trace trace) {
-        Scenario scenario = Scenario.of(COSTS).withNodes(4, 4);
+        return ofFour(Scenario.of(COSTS), dice, tampering, trace);
+    }
+
+    /** Returns a cluster like {@link #forCosts}, in which an evicted member rejoins by itself. */
+    public static SimCluster forEvictions(Randomness dice, Tampering tampering) {
+        return ofFour(Scenario.of(COSTS, Fault.EVICT).with(Feature.RARE_TICKS), dice, tampering, new Trace(null));
+    }
+
+    private static SimCluster ofFour(Scenario kind, Randomness dice, Tampering tampering, Trace trace) {
+        Scenario scenario = kind.withNodes(4, 4);
         return LongStream.generate(dice::next)
                 .mapToObj(seed -> new SimCluster(scenario, seed, tampering, trace))
                 .filter(cluster ->

@@ -7,7 +7,11 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Message.EvictionAnswer.Consent;
 import dev.gramme.protocol.message.StagedChange.Kind;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AutomaticEvictionTest extends EvictionFixture {
@@ -62,6 +66,33 @@ class AutomaticEvictionTest extends EvictionFixture {
         storage.put(node(3), new StorageObserved(/* isComplete= */ false, false, HEALTHY.freeBytes()));
         kill(4);
         assertWaits(Stage.DUE, "n3 is rebuilding");
+    }
+
+    @Test
+    void every_member_must_answer() {
+        cluster.cut(1, 3);
+        kill(4);
+        run(5);
+        assertWaits(Stage.DUE, "n3 does not answer");
+    }
+
+    @Test
+    void a_member_consents_only_for_the_same_ring() {
+        setPeriod(1, 0);
+        kill(4);
+        assertThat(consentsOfThird(1)).containsExactly(Consent.GIVEN);
+        assertThat(consentsOfThird(2)).containsExactly(Consent.OTHER_RING);
+    }
+
+    private List<Consent> consentsOfThird(long ringVersion) {
+        Message.EvictionQuestion question = new Message.EvictionQuestion(1, ringVersion, node(4), "");
+        List<Consent> consents = new ArrayList<>();
+        for (ControlEffect effect : cluster.at(3).handle(new ControlEvent.Received(node(1), question))) {
+            if (effect instanceof ControlEffect.Send send && send.message() instanceof Message.EvictionAnswer answer) {
+                consents.add(answer.consent());
+            }
+        }
+        return consents;
     }
 
     @Test

@@ -6,20 +6,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
+import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.BitSet;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -79,6 +87,21 @@ class PurgeWithNonMembersTest {
         assertEquals(
                 PurgeFence.ofBackup(six.wallMillis()),
                 six.backUp(owner, partition, BackupSection.STATES, null).dated());
+    }
+
+    @Test
+    void a_backup_gets_no_date_while_a_member_is_evicted() {
+        six.pass(3 * AGE_MILLIS);
+        NodeId evicted = six.owners(KEY).getLast();
+        List<RingMember> others = six.ring.members().values().stream()
+                .filter(member -> !member.id().equals(evicted))
+                .toList();
+        Ring ring = Claim.change(six.ring, others).withEviction(Eviction.of(evicted, six.ring));
+        six.setTopology(owner, Topologies.of(1, ring, null, null, false, new BitSet()));
+
+        BackupReply reply = six.backUp(owner, partition, BackupSection.STATES, null);
+        assertEquals(ReplicaStatus.OK, reply.status());
+        assertEquals(PurgeFence.NONE, reply.dated());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
@@ -13,6 +14,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
+import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
@@ -157,6 +159,20 @@ class PartitionCleanupTest {
         cleanup.topologyChanged(Topologies.of(++epoch, ring(1, SELF), null, null, false, new BitSet()));
         settleRing(2);
         tickAndDrop();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void only_an_evicted_member_hands_off_a_partition_that_it_was_still_gaining(boolean isEvicted) {
+        disk.holds = false;
+        beginRingChange(SELF);
+        disk.holds = true;
+        disk.losses.markIncomplete(PARTITION);
+        Ring without = Claim.change(ring(3, SELF), List.of(new RingMember(OTHER, "z", 100)))
+                .withEviction(isEvicted ? Eviction.of(SELF, ring(3, SELF)) : null);
+        cleanup.topologyChanged(Topologies.of(++epoch, without, null, null, false, new BitSet()));
+        pass(1);
+        assertEquals(isEvicted, disk.holds);
     }
 
     private void settleRing(long version) {

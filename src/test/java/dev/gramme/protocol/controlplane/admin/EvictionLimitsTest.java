@@ -31,6 +31,12 @@ class EvictionLimitsTest {
     }
 
     @Test
+    void the_spread_worsens_if_a_zone_is_lost_although_none_has_more_than_two_copies() {
+        assertThat(EvictionLimits.objectionToSpread(ring(4, "aabbc"), ring(4, "aabb")))
+                .isPresent();
+    }
+
+    @Test
     void the_spread_worsens_if_a_zone_gets_more_copies_although_no_zone_is_lost() {
         Ring even = ring(6, "aaabbbb");
         assertThat(EvictionLimits.objectionToSpread(even, ring(6, "aabbbb"))).isPresent();
