@@ -1,6 +1,8 @@
 package dev.gramme.sim.network;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.protocol.message.Message;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -56,11 +58,12 @@ public final class MissedNews {
     }
 
     private Message.CataloguePage without(Kind kind, Message.CataloguePage page) {
-        return new Message.CataloguePage(
-                page.buckets().stream()
-                        .filter(each -> !misses(kind, each.bucket()))
-                        .toList(),
-                page.segments());
+        List<BucketProperties> kept = page.buckets().stream()
+                .filter(each -> !misses(kind, each.bucket()))
+                .toList();
+        // Digests alone ask for a page, so two nodes would go on asking each other while the news is withheld.
+        boolean isEmptied = kept.isEmpty() && !page.buckets().isEmpty();
+        return new Message.CataloguePage(kept, isEmptied ? List.of() : page.segments());
     }
 
     private boolean misses(Kind kind, String bucket) {
