@@ -10,6 +10,7 @@ import java.time.temporal.TemporalAccessor;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,7 @@ public final class Times {
     private static final List<Class<?>> TYPES =
             List.of(Instant.class, OffsetDateTime.class, ZonedDateTime.class, Date.class, Calendar.class);
     private static final DateTimeFormatter SORTABLE =
-            new DateTimeFormatterBuilder().appendInstant(9).toFormatter();
+            new DateTimeFormatterBuilder().appendInstant(9).toFormatter(Locale.ROOT);
     private static final Pattern IS_SORTABLE = Pattern.compile("[\\d-]{10}T[\\d:]{8}\\.\\d{9}Z");
     private static final Pattern HAS_OFFSET =
             Pattern.compile("\"?[+-]?\\d{4,}-\\d\\d-\\d\\d[T ]\\d\\d:[\\d:.]+[Z+-].*");
