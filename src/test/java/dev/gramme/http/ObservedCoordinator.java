@@ -102,22 +102,6 @@ public final class ObservedCoordinator implements RequestCoordinator {
         return forced == null ? request.get() : Uni.createFrom().item(forced);
     }
 
-    /** A node refuses writes for a moment after a long pause, such as a garbage collection on a busy machine. */
-    private static <T> Uni<T> patiently(Supplier<Uni<T>> write) {
-        return Uni.createFrom()
-                .deferred(write::get)
-                .repeat()
-                .whilst(ObservedCoordinator::wasPaused)
-                .collect()
-                .last();
-    }
-
-    private static boolean wasPaused(Object outcome) {
-        return outcome instanceof List<?> all
-                ? all.stream().anyMatch(ObservedCoordinator::wasPaused)
-                : outcome instanceof PutOutcome.Failed failed && failed.detail().contains("was paused");
-    }
-
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
         lastPut = command;
@@ -127,20 +111,20 @@ public final class ObservedCoordinator implements RequestCoordinator {
             return Uni.createFrom()
                     .completionStage(release)
                     .emitOn(task -> caller.runOnContext(released -> task.run()))
-                    .chain(() -> patiently(() -> real.put(command)));
+                    .chain(() -> real.put(command));
         }
-        return answer(nextPut.getAndSet(null), () -> patiently(() -> real.put(command)));
+        return answer(nextPut.getAndSet(null), () -> real.put(command));
     }
 
     @Override
     public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
         putsTogether.add(commands.stream().map(PutCommand::key).toList());
-        return answer(null, () -> patiently(() -> real.putTogether(commands)));
+        return answer(null, () -> real.putTogether(commands));
     }
 
     @Override
     public Uni<PutOutcome> renew(Renewal renewal) {
-        return answer(null, () -> patiently(() -> real.renew(renewal)));
+        return answer(null, () -> real.renew(renewal));
     }
 
     @Override

@@ -55,7 +55,9 @@ class BatchCostTest {
         String batch = IntStream.range(0, OPERATIONS).mapToObj(operation).collect(Collectors.joining(",", "[", "]"));
         try {
             RawHttp.Answer answer = http.send("POST", "/v1/batch?timeout=60000", batch.replace('\'', '"'));
-            assertThat(Json.tree(answer.body()).findValuesAsText("status")).containsOnly(status);
+            assertThat(Json.tree(answer.body()).findValuesAsText("status"))
+                    .as("%s", answer.body())
+                    .containsOnly(status);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
