@@ -283,7 +283,10 @@ final class BatchRun {
             }
             Step step = steps.get(done);
             Reply problem = ProblemReply.of(failure, KeyPathFilter.uri(http));
-            outcomes.failed(http, step.operation().request().key().bucket(), problem.failure());
+            // Clients ask again for the gets that found no room in the answer.
+            if (!(failure instanceof ProblemException full && full.problem().kind() == ProblemKind.BATCH_TOO_LARGE)) {
+                outcomes.failed(http, step.operation().request().key().bucket(), problem.failure());
+            }
             answers[step.index()] =
                     BatchAnswer.encode(step.operation().request().key(), problem, asJson);
             stepEnded(this, problem.status(), foundBytes);

@@ -102,6 +102,16 @@ class DoctorResourceTest {
     }
 
     @Test
+    void gets_that_do_not_fit_into_the_answer_of_a_batch_are_no_failures() {
+        send("PUT", "/v1/kv/photos/k", "'" + "x".repeat(1_000_000) + "'");
+        String get = "{'op':'get','bucket':'photos','key':'k'}";
+        String answer = send("POST", "/v1/batch", "[" + (get + ",").repeat(39) + get + "]");
+
+        assertThat(answer.substring(answer.length() - 1_000)).contains("batch-too-large");
+        assertThat(count("gramme.operations.refused")).isZero();
+    }
+
+    @Test
     void errors_of_dynamodb_count_for_their_table_unless_they_are_expected() {
         RawClient dynamo = new RawClient(http, server.url(), "any", "any");
         dynamo.send(
