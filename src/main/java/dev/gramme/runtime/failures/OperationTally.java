@@ -1,5 +1,6 @@
 package dev.gramme.runtime.failures;
 
+import dev.gramme.model.access.SecretText;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Collections;
@@ -98,7 +99,8 @@ public final class OperationTally {
         OfType type = types.computeIfAbsent(
                 failure.type(), first -> new OfType(new Series(failure, second), new LinkedHashMap<>()));
         type.all.add(failure, second);
-        Source source = new Source(Explained.cut(bucket), Explained.cut(sender));
+        // A secret is a valid name for a bucket, and an application may have mixed up the two settings.
+        Source source = new Source(SecretText.isSecret(bucket) ? "" : Explained.cut(bucket), Explained.cut(sender));
         Series group = type.groups.get(source);
         if (group == null) {
             group = new Series(failure, second);

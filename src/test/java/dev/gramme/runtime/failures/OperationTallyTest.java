@@ -2,6 +2,7 @@ package dev.gramme.runtime.failures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.access.SecretText;
 import dev.gramme.testing.Allocations;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +53,14 @@ class OperationTallyTest {
     void a_secret_is_hidden_even_if_the_detail_is_cut_within_it() {
         tally.addFailure(new Explained(DOWN, "a ".repeat(190) + "Z".repeat(32), "not " + "Z".repeat(32)), "", "", 0);
         assertThat(tally.recent(0).toString()).doesNotContain("Z");
+    }
+
+    @Test
+    void a_secret_that_was_sent_as_the_bucket_is_hidden() {
+        String secret = SecretText.of(new byte[SecretText.RANDOM_BYTES]);
+        tally.addFailure(WRONG, secret, "", 0);
+        tally.addFailure(WRONG, "a-long-name".repeat(5), "", 0);
+        assertThat(tally.recent(0).toString()).contains("a-long-name").doesNotContain(secret);
     }
 
     @Test
