@@ -5,7 +5,7 @@ import { bytes, milliseconds, number } from '../format.js';
 const latency = (rank) => ({
   title: `p${rank} latency`,
   format: milliseconds,
-  about: `${rank}% of the single-key and DynamoDB requests completed within this time.`,
+  about: `${rank}% of the reads, writes, batches and transactions completed within this time.`,
 });
 const BYTES = { format: bytes, least: 4096, steps: Array.from({ length: 40 }, (_, power) => 2 ** power) };
 const percent = (value) => `${number(value)}%`;
