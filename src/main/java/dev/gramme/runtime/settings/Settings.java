@@ -288,8 +288,8 @@ public final class Settings {
             seconds("0s", "366d"),
             "1d",
             "Time to keep the tombstones of deleted keys. Older ones are purged as soon as all members agree; 0 keeps"
-                    + " them forever. Must be the same on every node. After a purge, a late retry of a write from"
-                    + " before the delete may resurrect the value.");
+                    + " them forever, but never change an existing cluster to 0. Must be the same on every node."
+                    + " After a purge, a late retry of a write from before the delete may resurrect the value.");
 
     public static final Setting<BackgroundPace> BACKGROUND_PACE = declare(
             "background-pace",
