@@ -83,7 +83,8 @@ class OpenApiTest {
     }
 
     /**
-     * Patterns for the differences between the releases themselves, each of which docs/operate/upgrade.md describes.
+     * Patterns for the differences between the releases themselves, which docs/operate/upgrade.md and
+     * docs/internals/older-versions.md describe.
      */
     private static Set<String> documentedChangesSince(Release release) {
         String quorum = ".* with query quorum defaults to \"sloppy\"";
