@@ -63,7 +63,8 @@ class DocumentationTest {
     private static List<Path> pages() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("docs"))) {
             return Stream.concat(
-                            Stream.of(Path.of("README.md"), Path.of("CONTRIBUTING.md"), Path.of("deploy/README.md")),
+                            Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md", "deploy/README.md")
+                                    .map(Path::of),
                             files)
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList();
@@ -103,6 +104,7 @@ class DocumentationTest {
     /** {@code ClientsIT} builds and runs these applications. */
     @ParameterizedTest
     @CsvSource({
+        "docs/develop/caching.md, src/test/applications/spring-boot/java",
         "docs/develop/quarkus.md, examples/shop/src",
         "docs/develop/spring-boot.md, src/test/applications/spring-boot/java"
     })
@@ -120,6 +122,20 @@ class DocumentationTest {
                 .flatMap(block -> Stream.of(block.group(1).split("\n\n")));
 
         assertThat(paragraphs).isNotEmpty().allMatch(paragraph -> code.contains(paragraph.replaceAll("\\s", "")));
+    }
+
+    /** A second write without a context would give a new user siblings instead of the documented value. */
+    @Test
+    void the_demo_the_readme_and_the_quickstart_write_different_keys() {
+        Pattern write = Pattern.compile("-X PUT .*(/v1/kv/\\w+/\\w+)");
+        Stream<String> keys = Stream.of(
+                        sources.get("DemoScreen"),
+                        read(Path.of("README.md")),
+                        read(Path.of("docs/start/quickstart.md")))
+                .flatMap(text ->
+                        write.matcher(text).results().map(key -> key.group(1)).distinct());
+
+        assertThat(keys).hasSizeGreaterThanOrEqualTo(3).doesNotHaveDuplicates();
     }
 
     @Test
