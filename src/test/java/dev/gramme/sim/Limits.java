@@ -41,9 +41,10 @@ public final class Limits {
     }
 
     DataPlaneSettings appliedTo(DataPlaneSettings usual) {
-        DataPlaneSettings settings = PlaneSettings.withRetryWindow(
-                PlaneSettings.withPulls(usual, usual.pullsAtOnce(), pullPageBytes), retryWindow);
-        settings = PlaneSettings.withHintBatch(settings, Math.min(usual.hintBatch(), pageKeys()));
-        return scenario.has(Feature.TINY_QUEUES) ? PlaneSettings.withRequests(settings, 2, 3) : settings;
+        PlaneSettings settings = PlaneSettings.from(usual)
+                .pulls(usual.pullsAtOnce(), pullPageBytes)
+                .retryWindow(retryWindow)
+                .hintBatch(Math.min(usual.hintBatch(), pageKeys()));
+        return (scenario.has(Feature.TINY_QUEUES) ? settings.requests(2, 3) : settings).build();
     }
 }

@@ -32,7 +32,7 @@ class RebuildTest {
             3,
             3,
             3,
-            PlaneSettings.withExchanges(PlaneSettings.defaults(new NodeId("n"), 1), new ExchangeLimits(2, 3_600_000)));
+            PlaneSettings.builder().exchanges(new ExchangeLimits(2, 3_600_000)).build());
     private final NodeId wiped = nodes.ids.get(0);
     private final MemoryDisk disk = nodes.disks.get(wiped);
     private final List<Message> sent = new ArrayList<>();

@@ -54,7 +54,7 @@ class BackupAndRestoreTest {
             5,
             5,
             3,
-            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), PurgeLimits.DEFAULT.withAge(0)));
+            PlaneSettings.builder().purges(PurgeLimits.DEFAULT.withAge(0)).build());
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})

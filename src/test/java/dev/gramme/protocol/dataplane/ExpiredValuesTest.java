@@ -53,7 +53,7 @@ class ExpiredValuesTest {
             3,
             3,
             3,
-            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(8_000, 500, 5)));
+            PlaneSettings.builder().purges(new PurgeLimits(8_000, 500, 5)).build());
     private final NodeId first = nodes.owners(KEY).getFirst();
     private final NodeId last = nodes.owners(KEY).getLast();
     private final PutCommand put =

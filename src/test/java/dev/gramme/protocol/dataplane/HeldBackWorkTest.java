@@ -29,7 +29,7 @@ class HeldBackWorkTest {
     private static final int PAGE_BYTES = 8 << 10;
 
     private final TransitionCluster four = TransitionCluster.of(
-            4, 3, PlaneSettings.withPulls(PlaneSettings.defaults(new NodeId("n"), 1), 2, PAGE_BYTES));
+            4, 3, PlaneSettings.builder().pulls(2, PAGE_BYTES).build());
     private final MiniCluster nodes = four.nodes;
     private final NodeId joiningNode = four.id(4);
     private final SortedMap<NodeId, Gates> gates = new TreeMap<>();

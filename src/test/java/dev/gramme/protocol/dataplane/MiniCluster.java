@@ -124,7 +124,7 @@ public final class MiniCluster {
                 nodes,
                 nodes,
                 replicas,
-                PlaneSettings.withRequests(PlaneSettings.defaults(new NodeId("n"), 1), maxRequests, 4_096));
+                PlaneSettings.builder().requests(maxRequests, 4_096).build());
     }
 
     /** @param inRing how many of the nodes are in the ring */
@@ -150,7 +150,7 @@ public final class MiniCluster {
         planes.put(
                 id,
                 new DataPlane(
-                        PlaneSettings.forNode(settings, id),
+                        PlaneSettings.from(settings).self(id).build(),
                         0,
                         view(id),
                         disk,

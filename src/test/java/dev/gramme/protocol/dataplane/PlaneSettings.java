@@ -7,9 +7,33 @@ import dev.gramme.protocol.antientropy.ExchangeLimits;
 import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 
-/** Variations of a data plane's settings. */
+/** Builds a data plane's settings that differ from the usual ones in a few limits. */
 public final class PlaneSettings {
-    private PlaneSettings() {}
+    private final DataPlaneSettings base;
+    private NodeId self;
+    private int maxRequestsPerLoop;
+    private int maxInFlightPerPeer;
+    private int hintBatch;
+    private int pullsAtOnce;
+    private int pullPageBytes;
+    private ExchangeLimits exchanges;
+    private HintLimits hints;
+    private PurgeLimits purges;
+    private RetryWindow retryWindow;
+
+    private PlaneSettings(DataPlaneSettings base) {
+        this.base = base;
+        self = base.self();
+        maxRequestsPerLoop = base.maxRequestsPerLoop();
+        maxInFlightPerPeer = base.maxInFlightPerPeer();
+        hintBatch = base.hintBatch();
+        pullsAtOnce = base.pullsAtOnce();
+        pullPageBytes = base.pullPageBytes();
+        exchanges = base.exchanges();
+        hints = base.hints();
+        purges = base.purges();
+        retryWindow = base.retryWindow();
+    }
 
     public static DataPlaneSettings defaults(NodeId self, int loops) {
         return DataPlaneSettings.of(
@@ -21,148 +45,72 @@ public final class PlaneSettings {
                 ByteBudget.BASE_HEAP_BYTES);
     }
 
-    /** The same limits for another node. */
-    public static DataPlaneSettings forNode(DataPlaneSettings s, NodeId node) {
-        return new DataPlaneSettings(
-                node,
-                s.loops(),
-                s.maxRequestsPerLoop(),
-                s.maxInFlightPerPeer(),
-                s.hedgeCapMillis(),
-                s.replicaTimeoutMillis(),
-                s.hintBatch(),
-                s.pullsAtOnce(),
-                s.pullPageBytes(),
-                s.exchanges(),
-                s.hints(),
-                s.purges(),
-                s.heapBytes(),
-                s.retryWindow());
+    /** Starts from the defaults of a node with one loop. */
+    public static PlaneSettings builder() {
+        return from(defaults(new NodeId("n"), 1));
     }
 
-    public static DataPlaneSettings withRequests(DataPlaneSettings s, int perLoop, int inFlightPerPeer) {
-        return new DataPlaneSettings(
-                s.self(),
-                s.loops(),
-                perLoop,
-                inFlightPerPeer,
-                s.hedgeCapMillis(),
-                s.replicaTimeoutMillis(),
-                s.hintBatch(),
-                s.pullsAtOnce(),
-                s.pullPageBytes(),
-                s.exchanges(),
-                s.hints(),
-                s.purges(),
-                s.heapBytes(),
-                s.retryWindow());
+    public static PlaneSettings from(DataPlaneSettings base) {
+        return new PlaneSettings(base);
     }
 
-    public static DataPlaneSettings withPulls(DataPlaneSettings s, int atOnce, int pageBytes) {
-        return new DataPlaneSettings(
-                s.self(),
-                s.loops(),
-                s.maxRequestsPerLoop(),
-                s.maxInFlightPerPeer(),
-                s.hedgeCapMillis(),
-                s.replicaTimeoutMillis(),
-                s.hintBatch(),
-                atOnce,
-                pageBytes,
-                s.exchanges(),
-                s.hints(),
-                s.purges(),
-                s.heapBytes(),
-                s.retryWindow());
+    public PlaneSettings self(NodeId node) {
+        self = node;
+        return this;
     }
 
-    public static DataPlaneSettings withExchanges(DataPlaneSettings s, ExchangeLimits bounds) {
-        return new DataPlaneSettings(
-                s.self(),
-                s.loops(),
-                s.maxRequestsPerLoop(),
-                s.maxInFlightPerPeer(),
-                s.hedgeCapMillis(),
-                s.replicaTimeoutMillis(),
-                s.hintBatch(),
-                s.pullsAtOnce(),
-                s.pullPageBytes(),
-                bounds,
-                s.hints(),
-                s.purges(),
-                s.heapBytes(),
-                s.retryWindow());
+    public PlaneSettings requests(int perLoop, int inFlightPerPeer) {
+        maxRequestsPerLoop = perLoop;
+        maxInFlightPerPeer = inFlightPerPeer;
+        return this;
     }
 
-    public static DataPlaneSettings withHints(DataPlaneSettings s, HintLimits bounds) {
-        return new DataPlaneSettings(
-                s.self(),
-                s.loops(),
-                s.maxRequestsPerLoop(),
-                s.maxInFlightPerPeer(),
-                s.hedgeCapMillis(),
-                s.replicaTimeoutMillis(),
-                s.hintBatch(),
-                s.pullsAtOnce(),
-                s.pullPageBytes(),
-                s.exchanges(),
-                bounds,
-                s.purges(),
-                s.heapBytes(),
-                s.retryWindow());
+    public PlaneSettings pulls(int atOnce, int pageBytes) {
+        pullsAtOnce = atOnce;
+        pullPageBytes = pageBytes;
+        return this;
     }
 
-    public static DataPlaneSettings withHintBatch(DataPlaneSettings s, int hints) {
+    public PlaneSettings exchanges(ExchangeLimits limits) {
+        exchanges = limits;
+        return this;
+    }
+
+    public PlaneSettings hints(HintLimits limits) {
+        hints = limits;
+        return this;
+    }
+
+    public PlaneSettings hintBatch(int size) {
+        hintBatch = size;
+        return this;
+    }
+
+    public PlaneSettings purges(PurgeLimits limits) {
+        purges = limits;
+        return this;
+    }
+
+    public PlaneSettings retryWindow(RetryWindow window) {
+        retryWindow = window;
+        return this;
+    }
+
+    public DataPlaneSettings build() {
         return new DataPlaneSettings(
-                s.self(),
-                s.loops(),
-                s.maxRequestsPerLoop(),
-                s.maxInFlightPerPeer(),
-                s.hedgeCapMillis(),
-                s.replicaTimeoutMillis(),
+                self,
+                base.loops(),
+                maxRequestsPerLoop,
+                maxInFlightPerPeer,
+                base.hedgeCapMillis(),
+                base.replicaTimeoutMillis(),
+                hintBatch,
+                pullsAtOnce,
+                pullPageBytes,
+                exchanges,
                 hints,
-                s.pullsAtOnce(),
-                s.pullPageBytes(),
-                s.exchanges(),
-                s.hints(),
-                s.purges(),
-                s.heapBytes(),
-                s.retryWindow());
-    }
-
-    public static DataPlaneSettings withPurges(DataPlaneSettings s, PurgeLimits bounds) {
-        return new DataPlaneSettings(
-                s.self(),
-                s.loops(),
-                s.maxRequestsPerLoop(),
-                s.maxInFlightPerPeer(),
-                s.hedgeCapMillis(),
-                s.replicaTimeoutMillis(),
-                s.hintBatch(),
-                s.pullsAtOnce(),
-                s.pullPageBytes(),
-                s.exchanges(),
-                s.hints(),
-                bounds,
-                s.heapBytes(),
-                s.retryWindow());
-    }
-
-    public static DataPlaneSettings withRetryWindow(DataPlaneSettings s, RetryWindow window) {
-        return new DataPlaneSettings(
-                s.self(),
-                s.loops(),
-                s.maxRequestsPerLoop(),
-                s.maxInFlightPerPeer(),
-                s.hedgeCapMillis(),
-                s.replicaTimeoutMillis(),
-                s.hintBatch(),
-                s.pullsAtOnce(),
-                s.pullPageBytes(),
-                s.exchanges(),
-                s.hints(),
-                s.purges(),
-                s.heapBytes(),
-                window);
+                purges,
+                base.heapBytes(),
+                retryWindow);
     }
 }

@@ -40,7 +40,7 @@ class UnconfirmedTimeTest {
             3,
             3,
             3,
-            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(AGE_MILLIS, 500, 5)));
+            PlaneSettings.builder().purges(new PurgeLimits(AGE_MILLIS, 500, 5)).build());
     private final NodeId leader = nodes.owners(KEY).getFirst();
     private final NodeId other = nodes.owners(KEY).getLast();
     private final int partition = nodes.ring.partitionOf(KEY);

@@ -33,7 +33,7 @@ class WaitingChangeTest {
 
     private void begin(int replicas) {
         DataPlaneSettings settings =
-                PlaneSettings.withHints(PlaneSettings.defaults(new NodeId("n"), 1), new HintLimits(1, 1));
+                PlaneSettings.builder().hints(new HintLimits(1, 1)).build();
         nodes = new MiniCluster(5, 4, replicas, settings);
         five = new TransitionCluster(nodes);
         leaver = five.id(1);

@@ -39,7 +39,7 @@ class HintExpiryTest {
     private static final Key KEY = Key.of("b", "k");
 
     private static MiniCluster four(HintLimits bounds) {
-        return new MiniCluster(4, 4, 3, PlaneSettings.withHints(PlaneSettings.defaults(new NodeId("n"), 1), bounds));
+        return new MiniCluster(4, 4, 3, PlaneSettings.builder().hints(bounds).build());
     }
 
     @Test
@@ -197,7 +197,7 @@ class HintExpiryTest {
     @Test
     void no_hint_expires_while_a_second_owner_is_down() {
         MiniCluster cluster = new MiniCluster(
-                5, 5, 3, PlaneSettings.withHints(PlaneSettings.defaults(new NodeId("n"), 1), new HintLimits(1, 1)));
+                5, 5, 3, PlaneSettings.builder().hints(new HintLimits(1, 1)).build());
         Key key = Key.of("b", "k");
         cluster.owners(key).subList(1, 3).forEach(cluster::down);
         cluster.send(cluster.owners(key).getFirst(), cluster.command(key, CausalContext.EMPTY, "v"));

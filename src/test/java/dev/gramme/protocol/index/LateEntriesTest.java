@@ -25,7 +25,7 @@ class LateEntriesTest {
             3,
             3,
             3,
-            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(AGE_MILLIS, 50, 5)));
+            PlaneSettings.builder().purges(new PurgeLimits(AGE_MILLIS, 50, 5)).build());
     private final NodeId owner = nodes.ids.getFirst();
 
     @Test

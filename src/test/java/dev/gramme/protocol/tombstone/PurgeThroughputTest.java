@@ -3,7 +3,6 @@ package dev.gramme.protocol.tombstone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -35,8 +34,9 @@ class PurgeThroughputTest {
             3,
             3,
             3,
-            PlaneSettings.withPurges(
-                    PlaneSettings.defaults(new NodeId("n"), 1), PurgeLimits.DEFAULT.withAge(AGE_SECONDS * 1_000L)));
+            PlaneSettings.builder()
+                    .purges(PurgeLimits.DEFAULT.withAge(AGE_SECONDS * 1_000L))
+                    .build());
     private int deletes;
 
     @ParameterizedTest

@@ -45,7 +45,7 @@ class PurgeWithNonMembersTest {
             6,
             5,
             3,
-            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(AGE_MILLIS, 50, 5)));
+            PlaneSettings.builder().purges(new PurgeLimits(AGE_MILLIS, 50, 5)).build());
     private final NodeId left = six.ids.get(5);
     private final NodeId owner = six.owners(KEY).get(0);
     private final int partition = six.ring.partitionOf(KEY);

@@ -47,7 +47,7 @@ class TombstonePurgeTest {
             5,
             5,
             3,
-            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(AGE_MILLIS, 50, 5)));
+            PlaneSettings.builder().purges(new PurgeLimits(AGE_MILLIS, 50, 5)).build());
     private final List<NodeId> owners = nodes.owners(KEY);
     private final int partition = nodes.view().ring().partitionOf(KEY);
 
@@ -94,7 +94,7 @@ class TombstonePurgeTest {
                 1,
                 1,
                 1,
-                PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(1_500, 2_000, 5)));
+                PlaneSettings.builder().purges(new PurgeLimits(1_500, 2_000, 5)).build());
         int keys = 2_400;
         for (int i = 0; i < keys; i++) {
             Key key = Key.of("b", "k" + i);

@@ -26,7 +26,7 @@ abstract class TransferFixture {
 
     final List<MiniCluster.Flight> pulls = new ArrayList<>();
     final TransitionCluster four = TransitionCluster.of(
-            4, 3, PlaneSettings.withPulls(PlaneSettings.defaults(new NodeId("n"), 1), 2, PAGE_BYTES));
+            4, 3, PlaneSettings.builder().pulls(2, PAGE_BYTES).build());
     final MiniCluster nodes = four.nodes;
     final NodeId joiningNode = four.id(4);
 

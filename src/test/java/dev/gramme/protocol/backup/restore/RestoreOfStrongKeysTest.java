@@ -52,7 +52,7 @@ class RestoreOfStrongKeysTest {
             5,
             5,
             3,
-            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(20_000, 300, 10)));
+            PlaneSettings.builder().purges(new PurgeLimits(20_000, 300, 10)).build());
     private final NodeId outsider = five.nonOwner(KEY);
 
     @BeforeEach

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 class RestartBeforePreparedTest {
     private final TransitionCluster four = TransitionCluster.of(
-            4, 4, PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(20_000, 50, 5)));
+            4, 4, PlaneSettings.builder().purges(new PurgeLimits(20_000, 50, 5)).build());
     private final MiniCluster nodes = four.nodes;
     private final NodeId gainer = nodes.nonOwner(Key.of("b", "k"));
 

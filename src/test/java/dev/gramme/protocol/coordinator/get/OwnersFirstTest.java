@@ -24,7 +24,7 @@ class OwnersFirstTest {
     private static final int IN_FLIGHT_PER_PEER = 4;
 
     private final MiniCluster five = new MiniCluster(
-            5, 5, 3, PlaneSettings.withRequests(PlaneSettings.defaults(new NodeId("n"), 1), 4_096, IN_FLIGHT_PER_PEER));
+            5, 5, 3, PlaneSettings.builder().requests(4_096, IN_FLIGHT_PER_PEER).build());
     private final NodeId stale = five.owners(KEY).get(0);
     private final NodeId holder = five.owners(KEY).get(1);
     private final NodeId fallback = five.ring.walk(five.ring.partitionOf(KEY)).get(3);

@@ -20,7 +20,7 @@ class ForwardedBatchesTest {
     private static final int ROOM = 2;
 
     private final MiniCluster nodes = new MiniCluster(
-            4, 4, 3, PlaneSettings.withRequests(PlaneSettings.defaults(new NodeId("n"), 1), ROOM, ROOM));
+            4, 4, 3, PlaneSettings.builder().requests(ROOM, ROOM).build());
     private final List<Key> records = Stream.of("a", "b", "c", "d")
             .map(sort -> Key.of("b", new FullName(Bytes.utf8("k"), Bytes.utf8(sort)), nodes.ring.partitions()))
             .toList();

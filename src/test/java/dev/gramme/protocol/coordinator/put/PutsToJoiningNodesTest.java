@@ -33,7 +33,7 @@ class PutsToJoiningNodesTest {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private static final DataPlaneSettings SETTINGS =
-            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(20_000, 50, 5));
+            PlaneSettings.builder().purges(new PurgeLimits(20_000, 50, 5)).build();
 
     private final TransitionCluster four = TransitionCluster.of(4, 3, SETTINGS);
     private final MiniCluster nodes = four.nodes;

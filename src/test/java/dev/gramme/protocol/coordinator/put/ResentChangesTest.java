@@ -52,7 +52,7 @@ class ResentChangesTest {
     private static final RetryWindow TWO_ENTRIES = new RetryWindow(15_000, 5_000, 4_000, 128, 2, 2);
 
     private final MiniCluster four = new MiniCluster(
-            4, 4, 3, PlaneSettings.withRetryWindow(PlaneSettings.defaults(new NodeId("n"), 1), TWO_ENTRIES));
+            4, 4, 3, PlaneSettings.builder().retryWindow(TWO_ENTRIES).build());
     private final NodeId first = four.owners(KEY).getFirst();
     private final NodeId second = four.owners(KEY).get(1);
     private final NodeId third = four.owners(KEY).getLast();

@@ -42,8 +42,9 @@ class WipedFirstNodeWritesTest {
             5,
             5,
             3,
-            PlaneSettings.withPurges(
-                    PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(PURGE_AFTER_MILLIS, 50, 5)));
+            PlaneSettings.builder()
+                    .purges(new PurgeLimits(PURGE_AFTER_MILLIS, 50, 5))
+                    .build());
     private final NodeId first = five.ids.get(0);
 
     private void alone() {
