@@ -194,6 +194,25 @@ public final class ClusterView {
         return newestFormatOfAll;
     }
 
+    /** Whether every member is known to understand {@code format}. An unknown member counts as old. */
+    public boolean allSupport(int format) {
+        return newestFormatOfAll >= format;
+    }
+
+    /** Whether no node is known to be too old for {@code format}. An unknown member counts as new. */
+    public boolean noneLacks(int format) {
+        return nodesNotUnderstanding(format).isEmpty();
+    }
+
+    /**
+     * Whether data of {@code format} may be stored and replicated. Its first use waits until {@link #allSupport} it.
+     *
+     * @param isAlreadyInUse shows that all members did so once, even one that has been down since this node started
+     */
+    public boolean mayUse(int format, boolean isAlreadyInUse) {
+        return isAlreadyInUse ? noneLacks(format) : allSupport(format);
+    }
+
     /**
      * Whether the ring that reads use may be the cluster's current one: a majority of its members, this node included,
      * has used it since this node started, and no member has reported a later one. A node that was away may have been

@@ -79,7 +79,7 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
 
     /** Older versions could drop a write that an absent member takes at W = 1, and propose without a lease. */
     private Optional<Objection> objectionToVersions() {
-        return ids.isEmpty() || view.newestFormatOfAll() >= Formats.STRAY_WRITES
+        return ids.isEmpty() || view.allSupport(Formats.STRAY_WRITES)
                 ? Optional.empty()
                 : Objection.of(ids + " did not answer, and not all members are known to run version 0.6 or later");
     }

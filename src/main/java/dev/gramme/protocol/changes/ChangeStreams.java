@@ -252,8 +252,7 @@ public final class ChangeStreams {
      * is unknown, or a member's version is too old for a {@link Barrier}.
      */
     private void catchUp(Shard shard, int millis, Consumer<Boolean> then) {
-        if (streamOf(shard) instanceof ChangeStream stream
-                && node.view().nodesNotUnderstanding(Formats.FLUSHES).isEmpty()) {
+        if (streamOf(shard) instanceof ChangeStream stream && node.view().noneLacks(Formats.FLUSHES)) {
             barriers.computeIfAbsent(shard, first -> new Barrier(shard, stream, requests, () -> barriers.remove(shard)))
                     .await(millis, then);
         } else {

@@ -58,10 +58,7 @@ final class PageFill {
         this.requests = requests;
         this.then = then;
         this.keys = keys;
-        this.areReadsLimited = requests.node
-                .view()
-                .nodesNotUnderstanding(Formats.PACED_HISTORIES)
-                .isEmpty();
+        this.areReadsLimited = requests.node.view().noneLacks(Formats.PACED_HISTORIES);
         this.shareBytes = Math.max(
                 areReadsLimited ? MIN_SHARE_BYTES : 4 * MIN_SHARE_BYTES, Page.MAX_BYTES / Math.max(1, keys.size()));
         this.unread = new ArrayDeque<>(keys);

@@ -344,11 +344,7 @@ final class Publisher {
 
     /** Returns the link of the next page. Its stamp is 0 while some member may be too old to understand it. */
     private Page.Link linkTo(Settled before, long wallMillis) {
-        ClusterView view = requests.node.view();
-        // Once all members have understood stamps, one that has been down since this node started does so too.
-        boolean mayStamp = before.link.stamp() == 0
-                ? view.newestFormatOfAll() >= Formats.PAGE_STAMPS
-                : view.nodesNotUnderstanding(Formats.PAGE_STAMPS).isEmpty();
+        boolean mayStamp = requests.node.view().mayUse(Formats.PAGE_STAMPS, before.link.stamp() != 0);
         long stamp = mayStamp ? before.link.nextStamp(wallMillis, requests.nextId()) : 0;
         // After a loss, the page follows nothing but itself, so no earlier position leads to it.
         return before.hasLostPages

@@ -107,8 +107,8 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
     /** Whether this key keeps {@link dev.gramme.model.version.ResentWrites}. Other policies have no need of them. */
     public boolean remembersResentWrites(Key key) {
         return switch (policy(key)) {
-            case SIBLINGS -> view.newestFormatOfAll() >= Formats.HEDGED_WRITES;
-            case MERGE -> view.newestFormatOfAll() >= Formats.RESENT_CHANGES;
+            case SIBLINGS -> view.allSupport(Formats.HEDGED_WRITES);
+            case MERGE -> view.allSupport(Formats.RESENT_CHANGES);
             case LAST_WRITE_WINS, STRONG -> false;
         };
     }

@@ -126,7 +126,7 @@ public final class Entries {
         VersionSet resolved = DocumentState.resolve(state, cluster.policy(key));
         Map<Key, EntryState> entries =
                 of(key, resolved, indexes, cluster.view().ring().partitions());
-        if (cluster.view().newestFormatOfAll() >= Formats.PROJECTIONS) {
+        if (cluster.view().allSupport(Formats.PROJECTIONS)) {
             Projections.addTo(entries, resolved, cluster.bucket(key.bucket()));
         }
         return entries;

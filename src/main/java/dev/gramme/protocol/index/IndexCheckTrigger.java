@@ -63,7 +63,7 @@ public final class IndexCheckTrigger {
         if (!event.cluster().buckets().hasAny(Catalogue.Kind.INDEXED)) {
             // A node with an empty disk may not know the buckets before it has heard from most members.
             isDue = !view.isCurrent();
-        } else if (view.newestFormatOfAll() >= Formats.TAGGED_PROPERTIES) {
+        } else if (view.allSupport(Formats.TAGGED_PROPERTIES)) {
             isDue = false;
             event.out().requestIndexCheck();
         }

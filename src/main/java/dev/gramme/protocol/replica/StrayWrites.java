@@ -57,9 +57,8 @@ public final class StrayWrites {
      * support it, and it is dropped only if one is known not to.
      */
     public static VersionSet rememberingPlainPast(VersionSet proposal, VersionSet latest, ClusterView view) {
-        boolean isSupported = view.newestFormatOfAll() >= Formats.PLAIN_PASTS
-                || (Register.of(latest).hasPlainPast()
-                        && view.nodesNotUnderstanding(Formats.PLAIN_PASTS).isEmpty());
+        boolean isSupported =
+                view.mayUse(Formats.PLAIN_PASTS, Register.of(latest).hasPlainPast());
         return isSupported ? Register.withPlainPast(proposal, Register.plainPastAfter(latest)) : proposal;
     }
 

@@ -82,8 +82,7 @@ final class Locking {
     private void lock(List<Transaction.Operation> next) {
         // The answer to a lock normally has only the size of a large value. A node with an older version does not tell
         // the size, so while there is one, ask for the values themselves.
-        boolean asksForValues =
-                !node.view().nodesNotUnderstanding(Formats.LOCKED_SIZES).isEmpty();
+        boolean asksForValues = !node.view().noneLacks(Formats.LOCKED_SIZES);
         if (keys.readBytes() > Transaction.MAX_BYTES) {
             listener.lockingFailed(Failures.tooLarge("reads"));
         } else if (asksForValues && !tryReserveMemory()) {

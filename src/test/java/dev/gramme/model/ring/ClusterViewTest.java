@@ -22,14 +22,28 @@ class ClusterViewTest {
 
     @Test
     void a_format_is_understood_by_all_if_all_members_are_known_and_none_is_older() {
-        assertFalse(view(List.of(A), new TreeMap<>()).newestFormatOfAll() >= 7, "nothing is known of b yet");
+        assertFalse(view(List.of(A), new TreeMap<>()).allSupport(7), "nothing is known of b yet");
         assertFalse(view(List.of(A, B), new TreeMap<>(Collections.singletonMap(B, 6)))
-                        .newestFormatOfAll()
-                >= 7);
+                .allSupport(7));
         assertTrue(view(List.of(A, B), new TreeMap<>(Collections.singletonMap(B, 6)))
-                        .newestFormatOfAll()
-                >= 6);
-        assertTrue(view(List.of(A, B), new TreeMap<>()).newestFormatOfAll() >= 7);
+                .allSupport(6));
+        assertTrue(view(List.of(A, B), new TreeMap<>()).allSupport(7));
+    }
+
+    @Test
+    void an_unknown_member_prevents_only_the_first_use_of_a_format() {
+        ClusterView view = view(List.of(A), new TreeMap<>());
+        assertTrue(view.noneLacks(7));
+        assertFalse(view.mayUse(7, /* isAlreadyInUse= */ false));
+        assertTrue(view.mayUse(7, /* isAlreadyInUse= */ true));
+    }
+
+    @Test
+    void an_older_member_ends_the_use_of_a_format() {
+        ClusterView view = view(List.of(A, B), new TreeMap<>(Collections.singletonMap(B, 6)));
+        assertFalse(view.noneLacks(7));
+        assertFalse(view.mayUse(7, /* isAlreadyInUse= */ true));
+        assertTrue(view.mayUse(6, /* isAlreadyInUse= */ false));
     }
 
     private static ClusterView view(List<NodeId> heardOf, SortedMap<NodeId, Integer> formers) {

@@ -214,7 +214,7 @@ class StrictRequestsAfterRestartTest {
         assertEquals(
                 hasMark,
                 absent.objectionToStrong(BucketProperties.builder("b").build()).isEmpty());
-        assertEquals(hasMark, first.plane.view().newestFormatOfAll() >= MessageCodec.FORMAT);
+        assertEquals(hasMark, first.plane.view().allSupport(MessageCodec.FORMAT));
     }
 
     @Test

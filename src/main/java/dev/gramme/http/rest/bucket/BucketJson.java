@@ -158,8 +158,7 @@ public final class BucketJson {
         List<String> chosen = BucketDescription.chosenQuorums(properties);
         // The field chosenQuorums is shown only if all members know it. A client may send the answer back to an older
         // member, which refuses unknown fields.
-        boolean isShown = !chosen.isEmpty()
-                && view.nodesNotUnderstanding(Formats.DEFAULT_QUORUMS).isEmpty();
+        boolean isShown = !chosen.isEmpty() && view.noneLacks(Formats.DEFAULT_QUORUMS);
         return BucketDescription.of(properties, view.ring(), isShown ? chosen : null, droppedIndexes);
     }
 }

@@ -138,6 +138,6 @@ public class ClientRingResource {
     }
 
     private static boolean allowsHedging(ClusterView view) {
-        return view.newestFormatOfAll() >= Formats.HEDGED_WRITES;
+        return view.allSupport(Formats.HEDGED_WRITES);
     }
 }

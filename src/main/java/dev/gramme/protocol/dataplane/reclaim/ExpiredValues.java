@@ -124,17 +124,11 @@ public final class ExpiredValues {
         ClusterView view = event.cluster().view();
         return event.now().isConfirmed()
                 && view.topology().settled().owns(self, partition)
-                && allUnderstandStubs(view)
+                // A cluster gets its id only when all members support the format of stubs.
+                && view.mayUse(Formats.STUBS, view.hasClusterId())
                 && !incompletePartitions.isIncomplete(partition)
                 && store.holds(partition)
                 && store.takesDeletes();
-    }
-
-    /** Only the cluster id vouches for a member that has been down since all others started. */
-    private static boolean allUnderstandStubs(ClusterView view) {
-        return view.hasClusterId()
-                ? view.nodesNotUnderstanding(Formats.STUBS).isEmpty()
-                : view.newestFormatOfAll() >= Formats.STUBS;
     }
 
     /**
