@@ -34,7 +34,7 @@ public final class NodeMetrics {
             counts.put(metricEvent, adder);
             String name =
                     "gramme." + metricEvent.name().toLowerCase(Locale.ROOT).replace('_', '.');
-            counter(name, EventDescriptions.of(metricEvent), adder::sum);
+            counter(name, metricEvent.help(), adder::sum);
         }
     }
 
