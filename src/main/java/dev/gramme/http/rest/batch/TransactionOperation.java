@@ -48,8 +48,8 @@ import java.util.stream.Stream;
  * The syntax is that of a {@link BatchOperation}, with one more kind: a {@code check} tests a condition and writes
  * nothing.
  *
- * <p>A transaction has one type of command for all kinds, so even a get or a check becomes a {@link PutCommand} and
- * ends in a {@link PutOutcome}. A flag of the operation says whether its result is stored.
+ * <p>A get becomes a {@link GetCommand}, and every other kind a {@link PutCommand}. For a check, a flag of the
+ * operation says that its result is not stored. All kinds end in a {@link PutOutcome}, even a get.
  *
  * @param request the operation as if it were an HTTP request of its own
  * @param operation the operation as the transaction's coordinator runs it

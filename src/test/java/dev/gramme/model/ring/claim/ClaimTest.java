@@ -29,11 +29,11 @@ class ClaimTest {
      * The rings in the life of one cluster for each seed. They are computed once, because all tests check the same
      * ones.
      */
-    private static final List<List<Ring>> BOOT_IDS =
-            LongStream.range(0, SEEDS).mapToObj(ClaimTest::bootId).toList();
+    private static final List<List<Ring>> HISTORIES =
+            LongStream.range(0, SEEDS).mapToObj(ClaimTest::history).toList();
 
     /** 1 to 100 nodes (mostly few), 1 to 5 zones, weighted or not, Q of 16 to 1024, N of 1 to 5. */
-    private static List<Ring> bootId(long seed) {
+    private static List<Ring> history(long seed) {
         Random random = new Random(seed);
         int nodes = 1 + (seed % 4 == 0 ? random.nextInt(100) : random.nextInt(12));
         RandomCluster clusters = new RandomCluster(seed, nodes, 1 + random.nextInt(5), random.nextBoolean());
@@ -124,9 +124,9 @@ class ClaimTest {
         int least = 0;
         int above = 0;
         double worst = 1;
-        for (List<Ring> bootId : BOOT_IDS) {
+        for (List<Ring> history : HISTORIES) {
             for (int i = 0; i < CHANGES; i++) {
-                RingDiff diff = RingDiff.between(bootId.get(i), bootId.get(i + 1));
+                RingDiff diff = RingDiff.between(history.get(i), history.get(i + 1));
                 int gained = diff.gained().size();
                 int bound = diff.leastPossible();
                 moved += gained;
@@ -199,8 +199,8 @@ class ClaimTest {
 
     @Test
     void without_a_change_of_the_members_the_owners_stay_the_same() {
-        for (List<Ring> bootId : BOOT_IDS) {
-            Ring ring = bootId.get(CHANGES);
+        for (List<Ring> history : HISTORIES) {
+            Ring ring = history.get(CHANGES);
             Ring next = Claim.change(ring, ring.members().values());
             assertEquals(ring.owners(), next.owners());
             assertEquals(ring.version() + 1, next.version());
@@ -224,7 +224,7 @@ class ClaimTest {
 
     private static void forEveryRing(Check check) {
         for (int seed = 0; seed < SEEDS; seed++) {
-            for (Ring ring : BOOT_IDS.get(seed)) {
+            for (Ring ring : HISTORIES.get(seed)) {
                 check.of("seed " + seed + " " + ring, ring);
             }
         }
