@@ -191,6 +191,13 @@ public final class LiveCopy {
                     ? new UnsafeException("it is a finished copy of " + streams + ". Import that into a new table")
                     : mustStartOver("the copy follows " + streams);
         }
+        // The stream's keys would be looked up in the wrong table, and their items deleted.
+        if (latest.isEmpty()
+                && !position.hasStreamEnded()
+                && source.shards(position.stream()).status().equals("ENABLED")) {
+            throw new UnsafeException("the copy follows " + position.stream()
+                    + ", which belongs to another table. Name the source with which the import began");
+        }
     }
 
     private void copy(List<Item> keys) {

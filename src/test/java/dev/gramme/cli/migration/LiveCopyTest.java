@@ -188,6 +188,28 @@ class LiveCopyTest {
     }
 
     @Test
+    void a_table_without_a_stream_does_not_pass_for_the_source_of_an_interrupted_copy() {
+        Command command = new Command(1);
+        command.isMortal = false;
+        command.rounds(3);
+        command.aws.stream = "";
+        command.copy = null;
+
+        assertThatThrownBy(() -> command.rounds(1)).hasMessageContaining("belongs to another table");
+    }
+
+    @Test
+    void a_source_may_stop_naming_its_stream_once_that_is_disabled() {
+        Command command = new Command(1);
+        command.rounds(3);
+        command.aws.status = "DISABLING";
+        command.aws.stream = "";
+        command.copy = null;
+
+        command.cutOver();
+    }
+
+    @Test
     void a_finished_rehearsal_does_not_pass_for_a_copy_of_the_next_stream() {
         Command command = new Command(1);
         command.cutOver();
