@@ -67,6 +67,8 @@ final class LiveMigration implements LiveCopy.Effects {
     }
 
     private CopyPosition follow() throws IOException, InterruptedException {
+        // This copy may have stood by for a long time.
+        requireTarget();
         CopyPosition start = saved.read().isEmpty()
                 ? LiveCopy.begin(source, target.count(1, count -> {}) == 0, wallMillis())
                 : CopyPositions.parse(saved.read());
@@ -86,10 +88,7 @@ final class LiveMigration implements LiveCopy.Effects {
         for (boolean hasAnnounced = false; ; ) {
             long beganNanos = System.nanoTime();
             copy.round();
-            // The writes name the table, so they would go on into a new one, which lacks the items copied so far.
-            if (isTargetDeleted.getAsBoolean()) {
-                throw new IOException("table " + table.name() + " was deleted during the import");
-            }
+            requireTarget();
             if (copy.position().isFinished()) {
                 line.end("the source's stream has ended, and all its changes are applied");
                 return copy.position();
@@ -101,6 +100,13 @@ final class LiveMigration implements LiveCopy.Effects {
             }
             show(describe(copy, description.at("/Table/ItemCount").asLong()));
             TimeUnit.NANOSECONDS.sleep(beganNanos + MIN_ROUND_NANOS - System.nanoTime());
+        }
+    }
+
+    /** The writes name the table, so they would go on into a new one, which lacks the items copied so far. */
+    private void requireTarget() throws IOException {
+        if (isTargetDeleted.getAsBoolean()) {
+            throw new IOException("table " + table.name() + " was deleted during the import");
         }
     }
 
