@@ -1,7 +1,9 @@
 package dev.gramme.cli.kv;
 
 import dev.gramme.cli.SortAsFlag;
+import dev.gramme.model.table.Table;
 import dev.gramme.tools.rest.RestPaths;
+import dev.gramme.tools.rest.UnusableSettingException;
 import dev.gramme.tools.table.NamedBucket;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +51,10 @@ final class RangeFlags {
 
     /** The path of a key's records. */
     static String path(NamedBucket in, String key) {
+        if (in.table() instanceof Table table && table.key().range() == null) {
+            throw new UnusableSettingException(
+                    in.text() + " has no sort key, so a KEY names one item. Get or delete it by its KEY alone");
+        }
         return "/v1/kv/" + RestPaths.encodeBucket(in.bucket()) + "/"
                 + RestPaths.encode(in.key(key).array()) + "/";
     }

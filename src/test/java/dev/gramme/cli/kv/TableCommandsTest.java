@@ -128,6 +128,18 @@ class TableCommandsTest {
     }
 
     @Test
+    void a_range_in_a_table_without_a_sort_key_is_refused_instead_of_found_empty() {
+        call("CreateTable", "flat", """
+            {'KeySchema':[{'AttributeName':'id','KeyType':'HASH'}],'BillingMode':'PAY_PER_REQUEST',
+             'AttributeDefinitions':[{'AttributeName':'id','AttributeType':'S'}]}""");
+        call("PutItem", "flat", "{'Item':{'id':{'S':'k'}}}");
+
+        for (String command : List.of("delete flat k --all -y --table", "ls flat k")) {
+            assertThat(run(command, 4).err()).contains("has no sort key");
+        }
+    }
+
+    @Test
     void a_bucket_with_values_or_properties_has_precedence() {
         create("both");
         out("put both k v --no-table");
