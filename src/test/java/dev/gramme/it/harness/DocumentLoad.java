@@ -3,7 +3,9 @@ package dev.gramme.it.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.UncheckedIOException;
+import dev.gramme.it.harness.clients.RetryingClient;
+import dev.gramme.it.harness.clients.RetryingClient.Attempt;
+import dev.gramme.it.harness.clients.Workloads;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -12,12 +14,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 
 /**
@@ -30,34 +27,31 @@ public final class DocumentLoad implements AutoCloseable {
     /** Short, so that clients soon repeat elsewhere what they have sent to a paused node. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration MAX_RETRY_TIME = Duration.ofSeconds(55);
+    private static final RetryingClient CLIENT =
+            RetryingClient.within(Duration.ofSeconds(55), ANSWER_TIMEOUT).overHttp2();
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     public static final String COUNTER = "shop/visits";
     private static final String CART = "shop/cart";
 
     private final List<TestNode> nodes;
-    private final Duration gap;
-    private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+    private final Workloads runner = new Workloads(0);
     private final AtomicInteger increments = new AtomicInteger();
     private final Queue<String> elements = new ConcurrentLinkedQueue<>();
-    private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isOver = new AtomicBoolean();
     private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
     private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
 
-    private DocumentLoad(List<TestNode> nodes, Duration gap) {
+    private DocumentLoad(List<TestNode> nodes) {
         this.nodes = nodes;
-        this.gap = gap;
     }
 
-    /** @param gap the pause of each client after a change */
+    /** @param gap the pause of each client between changes */
     public static DocumentLoad start(TestCluster cluster, int clients, Duration gap) {
         mergeDocuments(cluster);
-        DocumentLoad load = new DocumentLoad(cluster.nodes(), gap);
+        DocumentLoad load = new DocumentLoad(cluster.nodes());
         for (int i = 0; i < clients; i++) {
             int client = i;
-            load.clients.execute(() -> load.runClient(client));
+            load.runner.startClient("client " + client, gap::toNanos, step -> load.change(client, step));
         }
         return load;
     }
@@ -88,7 +82,7 @@ public final class DocumentLoad implements AutoCloseable {
         Awaitility.await(what)
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> !wrong.isEmpty()
+                .until(() -> runner.hasFailed()
                         || some.stream()
                                 .map(TestNode::id)
                                 .allMatch(id -> byNode.getOrDefault(id, 0) >= before.getOrDefault(id, 0) + more));
@@ -96,68 +90,41 @@ public final class DocumentLoad implements AutoCloseable {
 
     /** Returns the changes that no retry cleared. The load stops at the first of them. */
     public Queue<String> wrong() {
-        return wrong;
+        return runner.wrong();
     }
 
     /** Ends the load, and waits for its last changes. */
     @Override
     public void close() {
-        isOver.set(true);
-        clients.close();
+        runner.close();
     }
 
-    private void runClient(int client) {
-        try {
-            change(client);
-        } catch (RuntimeException e) {
-            wrong.add("client " + client + ": " + e);
-        }
-    }
-
-    /** Changes the documents as one client, until the load ends. */
-    private void change(int client) {
-        for (int i = 0; !isOver.get() && wrong.isEmpty(); i++) {
-            String name = client + "-" + i;
-            if (isAcknowledged(client + i, COUNTER, "{\"increment\":{\"/visits\":1}}", name)) {
-                increments.incrementAndGet();
-            }
-            if (i % CHANGES_PER_ELEMENT == 0
-                    && isAcknowledged(client + i, CART, "{\"add\":{\"/items\":[\"" + name + "\"]}}", name)) {
-                elements.add(name);
-            }
-            LockSupport.parkNanos(gap.toNanos());
+    private void change(int client, int step) {
+        String name = client + "-" + step;
+        patch(client + step, COUNTER, "{\"increment\":{\"/visits\":1}}", name);
+        increments.incrementAndGet();
+        if (step % CHANGES_PER_ELEMENT == 0) {
+            patch(client + step, CART, "{\"add\":{\"/items\":[\"" + name + "\"]}}", name);
+            elements.add(name);
         }
     }
 
     /** Sends a change to one node after the other until one acknowledges it. */
-    private boolean isAcknowledged(int turn, String path, String change, String idempotencyKey) {
-        long deadline = System.nanoTime() + MAX_RETRY_TIME.toNanos();
-        String last = "";
-        for (int attempt = 1; System.nanoTime() < deadline; attempt++) {
-            TestNode node = nodes.get((turn + attempt) % nodes.size());
-            try {
-                HttpResponse<String> response = node.send(
-                        "/v1/kv/" + path,
-                        request -> request.timeout(ANSWER_TIMEOUT)
-                                .header("Content-Type", "application/json")
-                                .header("Idempotency-Key", idempotencyKey)
-                                .method("PATCH", HttpRequest.BodyPublishers.ofString(change)));
-                if (response.statusCode() == 204) {
-                    acknowledged.merge(node.id(), 1, Integer::sum);
-                    return true;
-                }
-                last = response + " " + response.body();
-                if (Retries.reason(response).isEmpty()) {
-                    break;
-                }
-            } catch (UncheckedIOException e) {
-                last = e.toString();
-                unanswered.merge(node.id(), 1, Integer::sum);
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Retries.pauseMillis(attempt)));
-        }
-        wrong.add("gave up on " + idempotencyKey + ": " + last);
-        return false;
+    private void patch(int turn, String path, String change, String idempotencyKey) {
+        Attempt last = CLIENT.sendUntil(
+                RetryingClient.inTurn(nodes, turn),
+                "/v1/kv/" + path,
+                request -> request.header("Content-Type", "application/json")
+                        .header("Idempotency-Key", idempotencyKey)
+                        .method("PATCH", HttpRequest.BodyPublishers.ofString(change)),
+                attempt -> {
+                    unanswered.merge(attempt.node().id(), attempt.response() == null ? 1 : 0, Integer::sum);
+                    return attempt.isFinal();
+                });
+        assertThat(last.finalResponse().statusCode())
+                .as("%s, %s", idempotencyKey, last)
+                .isEqualTo(204);
+        acknowledged.merge(last.node().id(), 1, Integer::sum);
     }
 
     /** Checks that the node shows each acknowledged change once. To be called after the load has ended. */

@@ -1,18 +1,13 @@
 package dev.gramme.it.harness;
 
-import java.net.http.HttpClient;
+import dev.gramme.it.harness.clients.Workloads;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 
 /**
@@ -25,22 +20,15 @@ import org.awaitility.Awaitility;
 public final class Load implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(1))
-            .build();
-    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Workloads runner = new Workloads(0);
     private final List<TestNode> nodes;
     private final String query;
     private final List<LoadClient> clients = new ArrayList<>();
     private final List<LoadPeriod> periods = new ArrayList<>();
-    private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
     private final AtomicLong missed = new AtomicLong();
     private final AtomicLong withSiblings = new AtomicLong();
-    private final CountDownLatch stopped = new CountDownLatch(1);
-    private final CountDownLatch abandoned = new CountDownLatch(1);
+    private volatile boolean isAbandoned;
     private volatile LoadPeriod currentPeriod = new LoadPeriod("");
-    private volatile Consumer<HttpResponse<String>> witness = ignored -> {};
 
     private Load(List<TestNode> nodes, String query) {
         this.nodes = nodes;
@@ -59,15 +47,9 @@ public final class Load implements AutoCloseable {
         for (int i = 0; i < clients; i++) {
             LoadClient client = new LoadClient(load, i, gapNanos);
             load.clients.add(client);
-            load.threads.execute(client);
+            load.runner.startClient("client " + i, client::pauseNanos, step -> client.request());
         }
         return load;
-    }
-
-    /** Sets an observer that receives every response, from many threads. */
-    Load witness(Consumer<HttpResponse<String>> observer) {
-        witness = observer;
-        return this;
     }
 
     /** Begins the next period of the measurement. */
@@ -85,12 +67,12 @@ public final class Load implements AutoCloseable {
         Awaitility.await(enough + " requests")
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(20))
-                .until(() -> current.operations() >= enough || !wrong.isEmpty());
+                .until(() -> current.operations() >= enough || runner.hasFailed());
     }
 
     /** Returns wrong responses, and requests that no retry cleared. The load stops at the first of them. */
     public Queue<String> wrong() {
-        return wrong;
+        return runner.wrong();
     }
 
     /**
@@ -114,8 +96,7 @@ public final class Load implements AutoCloseable {
 
     /** Ends the load, and returns all keys with their expected values. */
     public List<AcknowledgedKey> stop() {
-        stopped.countDown();
-        threads.close();
+        runner.close();
         currentPeriod.end();
         List<AcknowledgedKey> all = new ArrayList<>();
         clients.forEach(client -> all.addAll(client.keys()));
@@ -124,17 +105,11 @@ public final class Load implements AutoCloseable {
 
     @Override
     public void close() {
-        stopped.countDown();
-        abandoned.countDown();
-        threads.close();
-        http.close();
+        isAbandoned = true;
+        runner.close();
     }
 
     // The following methods are for the clients.
-
-    HttpClient http() {
-        return http;
-    }
 
     List<TestNode> nodes() {
         return nodes;
@@ -148,10 +123,6 @@ public final class Load implements AutoCloseable {
         return currentPeriod;
     }
 
-    void observed(HttpResponse<String> response) {
-        witness.accept(response);
-    }
-
     /** Checks the response to a read. */
     void read(AcknowledgedKey key, HttpResponse<String> answer) {
         switch (key.match(Values.of(answer))) {
@@ -160,19 +131,15 @@ public final class Load implements AutoCloseable {
             case MISSING -> {
                 missed.incrementAndGet();
                 if (query.contains("strict")) {
-                    wrong.add(answer.uri() + ": " + AcknowledgedKey.shortened(answer.body()) + " for " + key);
+                    throw new AssertionError(
+                            answer.uri() + ": " + AcknowledgedKey.shortened(answer.body()) + " for " + key);
                 }
             }
         }
     }
 
-    /** Waits, and returns whether the load should end. */
-    boolean pause(long nanos) throws InterruptedException {
-        return stopped.await(nanos, TimeUnit.NANOSECONDS) || !wrong.isEmpty();
-    }
-
-    /** Waits before a retry, and returns whether to give up. */
-    boolean pauseBeforeRepeat(long millis) throws InterruptedException {
-        return abandoned.await(millis, TimeUnit.MILLISECONDS);
+    /** Returns whether the test has ended without waiting for the requests in flight. */
+    boolean isAbandoned() {
+        return isAbandoned;
     }
 }

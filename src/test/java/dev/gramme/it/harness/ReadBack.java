@@ -2,8 +2,10 @@ package dev.gramme.it.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.UncheckedIOException;
+import dev.gramme.it.harness.clients.RetryingClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -11,11 +13,11 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /** Checks that every node returns the last acknowledged value of every key. */
 public final class ReadBack {
+    private static final RetryingClient CLIENT =
+            RetryingClient.upTo(Retries.MAX_ATTEMPTS, Duration.ofSeconds(15)).overHttp2();
     private static final int READERS = 24;
     private static final int MAX_SHOWN = 10;
 
@@ -50,22 +52,15 @@ public final class ReadBack {
     }
 
     private static void check(TestNode node, AcknowledgedKey each, String query, Queue<String> wrong) {
-        String last = "";
-        for (int attempt = 0; attempt < Retries.MAX_ATTEMPTS; attempt++) {
-            try {
-                HttpResponse<String> read = node.get("/v1/kv/load/" + each.key() + query);
-                last = read.statusCode() + " " + AcknowledgedKey.shortened(read.body());
-                if (Retries.reason(read).isEmpty()) {
-                    if (each.match(Values.of(read)) != AcknowledgedKey.Match.EXACT) {
-                        wrong.add(node.id() + " answers " + last + " for " + each);
-                    }
-                    return;
-                }
-            } catch (UncheckedIOException e) {
-                last = e.toString();
+        try {
+            HttpResponse<String> read =
+                    CLIENT.send(retries -> node, "/v1/kv/load/" + each.key() + query, HttpRequest.Builder::GET);
+            if (each.match(Values.of(read)) != AcknowledgedKey.Match.EXACT) {
+                wrong.add(node.id() + " answers " + read.statusCode() + " " + AcknowledgedKey.shortened(read.body())
+                        + " for " + each);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Retries.pauseMillis(attempt + 1)));
+        } catch (RuntimeException | AssertionError e) {
+            wrong.add(each.key() + " can't be read at " + node.id() + ": " + e);
         }
-        wrong.add(each.key() + " can't be read at " + node.id() + ": " + last);
     }
 }

@@ -2,18 +2,13 @@ package dev.gramme.it.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.UncheckedIOException;
+import dev.gramme.it.harness.clients.RetryingClient;
+import dev.gramme.it.harness.clients.Workloads;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -27,36 +22,30 @@ public final class StrongCounter implements AutoCloseable {
 
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    /** The pause of a client after each increment. */
+    private static final RetryingClient CLIENT =
+            RetryingClient.within(TIMEOUT, ANSWER_TIMEOUT).overHttp2();
+    /** The pause of a client between increments. */
     private static final Duration GAP = Duration.ofMillis(400);
 
     private final List<TestNode> nodes;
-    private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+    private final Workloads runner = new Workloads(0);
     private final AtomicInteger patches = new AtomicInteger();
     private final AtomicInteger puts = new AtomicInteger();
-    private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
-    private volatile boolean isOver;
 
     public StrongCounter(List<TestNode> nodes, int clientCount) {
         this.nodes = nodes;
         assertThat(decided(0, "first", request -> request.PUT(HttpRequest.BodyPublishers.ofString("{\"n\":0}")))
                         .statusCode())
                 .isEqualTo(204);
-        IntStream.range(0, clientCount).forEach(client -> clients.execute(() -> run(client)));
+        IntStream.range(0, clientCount)
+                .forEach(client -> runner.startClient("client " + client, GAP::toNanos, step -> raise(client, step)));
     }
 
-    private void run(int client) {
-        try {
-            for (int i = 0; !isOver; i++) {
-                if (client % 2 == 0) {
-                    patch(client + i, client + "-" + i);
-                } else {
-                    readAndPut(client + i, client + "-" + i);
-                }
-                LockSupport.parkNanos(GAP.toNanos());
-            }
-        } catch (RuntimeException | AssertionError e) {
-            wrong.add("client " + client + ": " + e);
+    private void raise(int client, int step) {
+        if (client % 2 == 0) {
+            patch(client + step, client + "-" + step);
+        } else {
+            readAndPut(client + step, client + "-" + step);
         }
     }
 
@@ -71,7 +60,7 @@ public final class StrongCounter implements AutoCloseable {
 
     private void readAndPut(int turn, String name) {
         int acknowledged = raised();
-        HttpResponse<String> read = decided(turn, name, HttpRequest.Builder::GET);
+        HttpResponse<String> read = Values.ok(decided(turn, name, HttpRequest.Builder::GET));
         int seen = Values.json(read.body()).path("n").asInt();
         assertThat(seen).as("a read after %d increments", acknowledged).isGreaterThanOrEqualTo(acknowledged);
         HttpResponse<String> answer = decided(
@@ -86,27 +75,11 @@ public final class StrongCounter implements AutoCloseable {
 
     /** Sends a request to one node after the other until an answer says whether it was done. */
     private HttpResponse<String> decided(int turn, String name, UnaryOperator<HttpRequest.Builder> request) {
-        long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        String last = "";
-        for (int attempt = 1; System.nanoTime() < deadline; attempt++) {
-            List<TestNode> known = List.copyOf(nodes);
-            try {
-                HttpResponse<String> answer = known.get((turn + attempt) % known.size())
-                        .send(
-                                "/v1/kv/" + KEY,
-                                builder -> request.apply(builder.timeout(ANSWER_TIMEOUT)
-                                        .header("Content-Type", "application/json")
-                                        .header("Idempotency-Key", name)));
-                if (answer.statusCode() < 500) {
-                    return answer;
-                }
-                last = answer.body();
-            } catch (UncheckedIOException e) {
-                last = e.toString();
-            }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Retries.pauseMillis(attempt)));
-        }
-        throw new AssertionError("gave up on " + name + ": " + last);
+        return CLIENT.send(
+                RetryingClient.inTurn(nodes, turn),
+                "/v1/kv/" + KEY,
+                builder -> request.apply(
+                        builder.header("Content-Type", "application/json").header("Idempotency-Key", name)));
     }
 
     private int raised() {
@@ -119,14 +92,14 @@ public final class StrongCounter implements AutoCloseable {
         int putsBefore = puts.get();
         Awaitility.await("the counter rises")
                 .atMost(TIMEOUT)
-                .until(() -> !wrong.isEmpty() || (patches.get() > patchesBefore + 30 && puts.get() > putsBefore + 2));
-        assertThat(wrong).isEmpty();
+                .until(() -> runner.hasFailed() || (patches.get() > patchesBefore + 30 && puts.get() > putsBefore + 2));
+        assertThat(runner.wrong()).isEmpty();
     }
 
     /** Ends the load, and checks that every node shows each acknowledged increment once. */
     public void assertExact() {
         close();
-        assertThat(wrong).isEmpty();
+        assertThat(runner.wrong()).isEmpty();
         for (int turn = 0; turn < nodes.size(); turn++) {
             assertThat(decided(turn, "last", HttpRequest.Builder::GET).body()).isEqualTo("{\"n\":" + raised() + "}");
         }
@@ -134,7 +107,6 @@ public final class StrongCounter implements AutoCloseable {
 
     @Override
     public void close() {
-        isOver = true;
-        clients.close();
+        runner.close();
     }
 }

@@ -320,11 +320,15 @@ public final class TestNode implements AutoCloseable {
     }
 
     public HttpResponse<String> send(String path, UnaryOperator<HttpRequest.Builder> request) {
+        return send(CLIENT, path, request);
+    }
+
+    public HttpResponse<String> send(HttpClient http, String path, UnaryOperator<HttpRequest.Builder> request) {
         HttpRequest.Builder builder =
                 HttpRequest.newBuilder(URI.create(url() + path)).timeout(Duration.ofSeconds(15));
         builder.setHeader("Authorization", AUTHORIZATION);
         try {
-            return CLIENT.send(request.apply(builder).build(), HttpResponse.BodyHandlers.ofString());
+            return http.send(request.apply(builder).build(), HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {

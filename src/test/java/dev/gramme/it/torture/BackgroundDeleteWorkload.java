@@ -3,6 +3,7 @@ package dev.gramme.it.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.Values;
+import dev.gramme.it.harness.clients.Workload;
 import dev.gramme.it.torture.history.Operation;
 import java.net.http.HttpRequest;
 import java.time.Duration;

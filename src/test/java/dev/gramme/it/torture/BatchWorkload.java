@@ -1,5 +1,6 @@
 package dev.gramme.it.torture;
 
+import dev.gramme.it.harness.clients.Workload;
 import dev.gramme.it.torture.history.Operation;
 import dev.gramme.model.ring.Key;
 import io.vertx.core.json.JsonArray;

@@ -5,21 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.it.harness.Retries;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.clients.RetryingClient;
+import dev.gramme.it.harness.clients.RetryingClient.Attempt;
 import dev.gramme.it.torture.history.Circumstances;
 import dev.gramme.it.torture.history.Journal;
 import dev.gramme.model.ring.NodeId;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 
@@ -27,18 +26,20 @@ import org.awaitility.Awaitility;
  * Sends the requests of a campaign's workloads, and counts them. A client asks any node, also one that is down, and
  * repeats a request that was not served at the next node.
  */
-final class Clients implements AutoCloseable {
+final class Clients {
     static final String STRICT = "quorum=strict";
 
     /** Short, so that clients repeat elsewhere what a paused node will still carry out. */
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
 
     private static final int MAX_ATTEMPTS = 5;
-    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final long PAUSE_MILLIS = 50;
     private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final RetryingClient IMPATIENT =
+            RetryingClient.upTo(MAX_ATTEMPTS, ANSWER_TIMEOUT).withBackoff(failures -> failures * PAUSE_MILLIS);
+    private static final RetryingClient INSISTENT =
+            RetryingClient.within(PATIENCE, ANSWER_TIMEOUT).withBackoff(failures -> Retries.pauseMillis(failures + 4));
 
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final TestCluster cluster;
     private final Circumstances circumstances;
     private final Service service;
@@ -101,26 +102,25 @@ final class Clients implements AutoCloseable {
             UnaryOperator<HttpRequest.Builder> details,
             Function<Answer, List<Answer>> parts) {
         List<Answer> answers = new ArrayList<>();
-        int turn = ThreadLocalRandom.current().nextInt(1 << 16);
-        boolean isServed = false;
-        while (!isServed && answers.size() < MAX_ATTEMPTS) {
-            LockSupport.parkNanos(answers.size() * PAUSE.toNanos());
-            Answer answer = attempt(nodeOf(turn++), path, details);
+        AtomicBoolean isServed = new AtomicBoolean();
+        IMPATIENT.sendUntil(anyNode(), path, details, attempt -> {
+            Answer answer = answerOf(attempt);
             answers.add(answer);
             List<Answer> failed = parts.apply(answer).stream()
                     .filter(part -> !part.isServed())
                     .toList();
             failed.forEach(part -> assertExcused(path, part));
             failed.stream().limit(1).forEach(part -> service.recordFailure(path, part));
-            isServed = failed.isEmpty();
-        }
-        service.recordRequest(strict, isServed, answers.getFirst().beganNanos(), nowNanos());
+            isServed.set(failed.isEmpty());
+            return isServed.get();
+        });
+        service.recordRequest(strict, isServed.get(), answers.getFirst().beganNanos(), nowNanos());
         return answers;
     }
 
     /** Reads once at any node, and does not count that. */
     Answer ask(String path) {
-        Answer answer = attempt(nodeOf(ThreadLocalRandom.current().nextInt(1 << 16)), path, HttpRequest.Builder::GET);
+        Answer answer = answerOf(IMPATIENT.sendUntil(anyNode(), path, HttpRequest.Builder::GET, attempt -> true));
         if (!answer.isServed()) {
             assertExcused(path, answer);
         }
@@ -129,26 +129,21 @@ final class Clients implements AutoCloseable {
 
     /** Sends a request until it is served, and does not count it. */
     Answer insist(String path, UnaryOperator<HttpRequest.Builder> details) {
-        int first = ThreadLocalRandom.current().nextInt(1 << 16);
-        return insist(attempt -> nodeOf(first + attempt), path, details);
+        return insist(anyNode(), path, details);
     }
 
     /** Reads at a node that need not be one of the cluster, until it answers. */
     Answer insist(TestNode node, String path) {
-        return insist(attempt -> node, path, HttpRequest.Builder::GET);
+        return insist(retries -> node, path, HttpRequest.Builder::GET);
     }
 
-    private Answer insist(Function<Integer, TestNode> nodes, String path, UnaryOperator<HttpRequest.Builder> details) {
-        long deadlineNanos = nowNanos() + PATIENCE.toNanos();
-        for (int attempt = 1; ; attempt++) {
-            Answer answer = attempt(nodes.apply(attempt), path, details);
-            if (answer.isServed()) {
-                return answer;
-            }
-            assertExcused(path, answer);
-            assertThat(nowNanos()).as("gave up on %s: %s", path, answer).isLessThan(deadlineNanos);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Retries.pauseMillis(attempt + 4)));
-        }
+    private Answer insist(IntFunction<TestNode> nodes, String path, UnaryOperator<HttpRequest.Builder> details) {
+        Answer last = answerOf(INSISTENT.sendUntil(nodes, path, details, attempt -> {
+            Answer answer = answerOf(attempt);
+            return answer.isServed() || !answer.isExcused();
+        }));
+        assertThat(last.isServed()).as("gave up on %s: %s", path, last).isTrue();
+        return last;
     }
 
     private static void assertExcused(String path, Answer answer) {
@@ -157,30 +152,18 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    private TestNode nodeOf(int turn) {
-        List<TestNode> nodes = List.copyOf(cluster.nodes());
-        return nodes.get(turn % nodes.size());
+    private IntFunction<TestNode> anyNode() {
+        return RetryingClient.inTurn(
+                cluster.nodes(), ThreadLocalRandom.current().nextInt(1 << 16));
     }
 
-    private Answer attempt(TestNode node, String path, UnaryOperator<HttpRequest.Builder> details) {
-        HttpRequest request = details.apply(
-                        HttpRequest.newBuilder(URI.create(node.url() + path)).timeout(ANSWER_TIMEOUT))
-                .build();
-        NodeId asked = new NodeId(node.id());
-        long beganNanos = nowNanos();
-        try {
-            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
-            return Answer.of(asked, beganNanos, nowNanos(), response);
-        } catch (IOException e) {
-            return new Answer(asked, beganNanos, nowNanos(), 0, Retries.reason(e), "", "");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
-    }
-
-    @Override
-    public void close() {
-        http.shutdownNow();
+    private Answer answerOf(Attempt attempt) {
+        NodeId asked = new NodeId(attempt.node().id());
+        long beganNanos = circumstances.sinceBeginning(attempt.beganNanos());
+        long endedNanos = circumstances.sinceBeginning(attempt.endedNanos());
+        HttpResponse<String> response = attempt.response();
+        return response == null
+                ? new Answer(asked, beganNanos, endedNanos, 0, attempt.reason(), "", "")
+                : Answer.of(asked, beganNanos, endedNanos, response);
     }
 }

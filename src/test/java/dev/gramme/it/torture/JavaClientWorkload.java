@@ -8,6 +8,7 @@ import dev.gramme.client.Gramme;
 import dev.gramme.client.GrammeException;
 import dev.gramme.client.RequestFailedException;
 import dev.gramme.it.harness.Values;
+import dev.gramme.it.harness.clients.Workload;
 import dev.gramme.it.torture.history.NumberedWrites;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ReplacedWrites;

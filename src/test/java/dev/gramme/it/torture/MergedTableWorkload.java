@@ -1,5 +1,6 @@
 package dev.gramme.it.torture;
 
+import dev.gramme.it.harness.clients.Workload;
 import dev.gramme.it.torture.history.Circumstances;
 import dev.gramme.it.torture.history.Journal;
 import dev.gramme.it.torture.history.Operation;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.it.harness.Values;
+import dev.gramme.it.harness.clients.Workload;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.gramme.it.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.it.harness.Values;
+import dev.gramme.it.harness.clients.Workload;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.gramme.it.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.clients.Workload;
 import dev.gramme.sim.history.Linearization;
 import dev.gramme.sim.history.StrongOperation;
 import dev.gramme.sim.history.StrongOperation.Condition;

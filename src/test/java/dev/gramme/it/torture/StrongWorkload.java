@@ -2,6 +2,7 @@ package dev.gramme.it.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.it.harness.Values;
+import dev.gramme.it.harness.clients.Workload;
 import dev.gramme.sim.history.Linearization;
 import dev.gramme.sim.history.StrongOperation;
 import dev.gramme.sim.history.StrongOperation.Condition;

@@ -10,6 +10,7 @@ import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.ReleasedBuild;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.clients.Workloads;
 import dev.gramme.it.torture.history.Circumstances;
 import dev.gramme.it.torture.history.Violation;
 import dev.gramme.model.version.Bytes;
@@ -71,8 +72,8 @@ class TortureIT {
         try (Namespaces network = Namespaces.make(directory, NODES);
                 Disks disks = new Disks(directory);
                 TestCluster cluster = start(network, disks);
-                Probes probes = new Probes();
-                Clients clients = new Clients(cluster, circumstances, service)) {
+                Probes probes = new Probes()) {
+            Clients clients = new Clients(cluster, circumstances, service);
             Stage stage = new Stage(directory, cluster, network, disks, probes, circumstances, new Random(SEED));
             RandomFaults faults = new RandomFaults(stage, clients, service);
             List<String> violations = new ArrayList<>();

@@ -5,9 +5,8 @@ import dev.gramme.it.harness.Retries;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.harness.Values;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
+import dev.gramme.it.harness.clients.RetryingClient;
+import dev.gramme.it.harness.clients.RetryingClient.Attempt;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -21,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Customers of a shop. Each one reads a cart, merges its siblings, and writes it back with one more item. They come at
@@ -37,12 +36,8 @@ final class Customers implements AutoCloseable {
 
     private static final int MAX_ITEMS = 20;
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final RetryingClient CLIENT = RetryingClient.upTo(Retries.MAX_ATTEMPTS, Duration.ofSeconds(3));
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(1))
-            .build();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Function<String, TestNode> nodes;
     private final Random random = new Random(1);
@@ -123,40 +118,25 @@ final class Customers implements AutoCloseable {
                     read.headers()
                             .firstValue("Gramme-Context")
                             .ifPresent(context -> request.header("Gramme-Context", context));
+                    return request;
                 },
                 period);
         period.put(Duration.ofNanos(System.nanoTime() - began));
     }
 
     /** Returns the first answer that needs no retry. */
-    private HttpResponse<String> succeed(String cart, Consumer<HttpRequest.Builder> details, LoadPeriod period) {
-        for (int attempt = 0; attempt < Retries.MAX_ATTEMPTS; attempt++) {
-            HttpRequest.Builder request = HttpRequest.newBuilder(
-                            URI.create(nodes.apply(cart).url() + "/v1/kv/" + cart))
-                    .timeout(TIMEOUT);
-            details.accept(request);
-            String reason;
-            try {
-                HttpResponse<String> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-                reason = Retries.reason(answer);
-                if (reason.isEmpty()) {
-                    return answer;
-                }
-            } catch (IOException e) {
-                reason = Retries.reason(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IllegalStateException(e);
+    private HttpResponse<String> succeed(String cart, UnaryOperator<HttpRequest.Builder> request, LoadPeriod period) {
+        Attempt last = CLIENT.sendUntil(retries -> nodes.apply(cart), "/v1/kv/" + cart, request, attempt -> {
+            if (!attempt.isFinal()) {
+                period.repeat(attempt.retries(), attempt.reason());
             }
-            period.repeat(attempt, reason);
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Retries.pauseMillis(attempt + 1)));
-        }
-        throw new AssertionError("no answer for " + cart + " after " + Retries.MAX_ATTEMPTS + " attempts");
+            return attempt.isFinal();
+        });
+        return last.finalResponse();
     }
 
     @Override
     public void close() {
         threads.close();
-        http.close();
     }
 }

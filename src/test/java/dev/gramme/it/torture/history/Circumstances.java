@@ -24,7 +24,12 @@ public final class Circumstances {
 
     /** Returns the time since the beginning of the test. */
     public long nowNanos() {
-        return System.nanoTime() - originNanos;
+        return sinceBeginning(System.nanoTime());
+    }
+
+    /** Converts a value of {@link System#nanoTime} to the time of {@link #nowNanos}. */
+    public long sinceBeginning(long systemNanos) {
+        return systemNanos - originNanos;
     }
 
     public Instant beginning() {

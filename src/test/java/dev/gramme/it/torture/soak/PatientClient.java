@@ -3,8 +3,8 @@ package dev.gramme.it.torture.soak;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.harness.Values;
-import java.io.UncheckedIOException;
-import java.net.http.HttpClient;
+import dev.gramme.it.harness.clients.RetryingClient;
+import dev.gramme.it.harness.clients.RetryingClient.Attempt;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -13,7 +13,6 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +21,8 @@ final class PatientClient {
     static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private static final int MAX_IN_FLIGHT = 16;
-    private static final Duration BACKOFF = Duration.ofMillis(100);
-    private static final int MAX_BACKOFFS = 20;
+    private static final RetryingClient CLIENT = RetryingClient.within(PATIENCE, Duration.ofSeconds(15))
+            .withBackoff(failures -> 100L * Math.min(failures, 20));
 
     private final List<TestNode> nodes;
     private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT, true);
@@ -45,28 +44,29 @@ final class PatientClient {
 
     HttpResponse<String> send(String path, UnaryOperator<HttpRequest.Builder> request) {
         long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
-        String problem = "other requests were ahead of it";
         inFlight.acquireUninterruptibly();
         try {
-            for (int attempt = 1; System.nanoTime() - deadlineNanos < 0; attempt++) {
-                try {
-                    HttpResponse<String> answer =
-                            nextNode().send(path, http -> request.apply(http.version(HttpClient.Version.HTTP_1_1)));
-                    if (!isTemporaryFailure(answer)) {
-                        served.increment();
-                        return answer;
-                    }
-                    problem = answer.body();
-                } catch (UncheckedIOException unanswered) {
-                    problem = unanswered.toString();
-                }
-                retries.increment();
-                LockSupport.parkNanos(BACKOFF.toNanos() * Math.min(attempt, MAX_BACKOFFS));
+            if (System.nanoTime() - deadlineNanos >= 0) {
+                throw new AssertionError(path + " waited behind other requests for " + PATIENCE);
             }
+            Attempt last = CLIENT.sendUntil(
+                    earlier -> nextNode(),
+                    path,
+                    request,
+                    attempt -> isServed(attempt) || attempt.endedNanos() - deadlineNanos >= 0);
+            retries.add(last.retries());
+            if (!isServed(last)) {
+                throw new AssertionError(path + " was not served within " + PATIENCE + ": " + last);
+            }
+            served.increment();
+            return last.finalResponse();
         } finally {
             inFlight.release();
         }
-        throw new AssertionError(path + " was not served within " + PATIENCE + ": " + problem);
+    }
+
+    private static boolean isServed(Attempt attempt) {
+        return attempt.response() != null && !isTemporaryFailure(attempt.response());
     }
 
     private TestNode nextNode() {

@@ -1,14 +1,11 @@
-package dev.gramme.it.torture;
+package dev.gramme.it.harness.clients;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/**
- * One kind of client in a campaign. It sends its requests through {@link Clients}, and records them in their
- * journal for the simulator's checkers. A new workload needs only a line in {@link TortureIT}.
- */
-interface Workload {
+/** One kind of client, whose steps {@link Workloads} starts at a fixed rate. */
+public interface Workload {
     /** Returns the time between the beginnings of two steps. A slow step does not delay the next one. */
     Duration gap();
 
@@ -24,7 +21,7 @@ interface Workload {
     /** Reads what is left, after all workloads have settled. */
     default void finish() {}
 
-    /** Returns what checks of its own have found, beyond those of the journal. */
+    /** Returns what checks of its own have found. */
     default List<String> violations() {
         return List.of();
     }
