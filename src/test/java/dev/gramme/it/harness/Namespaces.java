@@ -4,6 +4,7 @@ import dev.gramme.testing.FreePorts;
 import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -149,9 +150,9 @@ public final class Namespaces implements AutoCloseable, Place.Chooser {
         if (inside.getInputStream().read() < 0) {
             throw new IOException("the relay did not start in " + enter);
         }
-        Relay outside = Relay.outside(FreePorts.next(), socket);
-        relays.add(outside);
-        return outside.port();
+        int port = FreePorts.next();
+        relays.add(new Relay().forward(Relay.loopback(port), UnixDomainSocketAddress.of(socket), Relay.Filter.ALL));
+        return port;
     }
 
     /** Counts the established connections that a node has opened to other nodes, by their address. */

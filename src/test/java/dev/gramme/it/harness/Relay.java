@@ -5,55 +5,74 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.StandardProtocolFamily;
+import java.net.StandardSocketOptions;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
- * Connects this machine's loopback with the loopback inside a network namespace, which then needs no address outside.
- * All namespaces share the file system, so a socket in it joins the two ends: {@linkplain #outside one in the test} and
- * {@linkplain #main a process} inside.
+ * A TCP proxy on loopback that can delay, throttle and cut connections, because not all kernels have netem. A fault
+ * applies to all ports that the relay forwards.
+ *
+ * <p>Two relays also connect this machine's loopback with that of a network namespace, which then needs no address
+ * outside. All namespaces share the file system, so a socket in it joins the test's relay with {@linkplain #main one
+ * inside}.
  */
 public final class Relay implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 16;
+    private static final int BACKLOG = 500;
 
-    private final ServerSocketChannel listening;
+    /** Chooses the connections that the faults apply to. */
+    interface Filter {
+        Filter ALL = chunk -> Optional.of(true);
+
+        /** Returns nothing if these bytes don't tell. The connection then has no faults until later bytes do. */
+        Optional<Boolean> matches(byte[] chunk);
+    }
+
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final List<ServerSocketChannel> listeners = new CopyOnWriteArrayList<>();
+    private final Set<SocketChannel> broken = ConcurrentHashMap.newKeySet();
+    private final AtomicLong bytes = new AtomicLong();
+    private volatile long inboundNanos;
+    private volatile long outboundNanos;
     private volatile long nanosPerByte;
+    private volatile boolean isCut;
 
-    /** Forwards connections from a loopback port to a socket in the file system. */
-    static Relay outside(int port, Path socket) throws IOException {
-        ServerSocketChannel listening =
-                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        return new Relay(listening, UnixDomainSocketAddress.of(socket));
+    /** Forwards connections from one loopback port to another. */
+    public Relay forward(int port, int target) throws IOException {
+        return forward(loopback(port), loopback(target), Filter.ALL);
     }
 
-    /** Forwards connections from one loopback port to another. Closing the relay ends them. */
-    public static Relay between(int port, int target) throws IOException {
-        InetAddress loopback = InetAddress.getLoopbackAddress();
-        return new Relay(
-                ServerSocketChannel.open().bind(new InetSocketAddress(loopback, port)),
-                new InetSocketAddress(loopback, target));
+    Relay forward(SocketAddress from, SocketAddress to, Filter filter) throws IOException {
+        ServerSocketChannel listener = from instanceof UnixDomainSocketAddress
+                ? ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+                : ServerSocketChannel.open();
+        listeners.add(listener);
+        listener.bind(from, BACKLOG);
+        threads.execute(() -> accept(listener, to, filter));
+        return this;
     }
 
-    private Relay(ServerSocketChannel listening, java.net.SocketAddress to) {
-        this.listening = listening;
-        threads.execute(() -> accept(to));
-    }
-
-    /** Limits the bandwidth of each connection; 0 lifts the limit. */
-    public void throttle(long bitsPerSecond) {
-        nanosPerByte = bitsPerSecond == 0 ? 0 : 8_000_000_000L / bitsPerSecond;
-    }
-
-    int port() throws IOException {
-        return ((InetSocketAddress) listening.getLocalAddress()).getPort();
+    static SocketAddress loopback(int port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     /**
@@ -61,11 +80,9 @@ public final class Relay implements AutoCloseable {
      * {@code socket port}.
      */
     public static void main(String[] arguments) throws IOException {
-        UnixDomainSocketAddress socket = UnixDomainSocketAddress.of(arguments[0]);
-        ServerSocketChannel listening =
-                ServerSocketChannel.open(StandardProtocolFamily.UNIX).bind(socket);
-        InetSocketAddress to = new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1]));
-        try (Relay inside = new Relay(listening, to)) {
+        try (Relay inside = new Relay()) {
+            inside.forward(
+                    UnixDomainSocketAddress.of(arguments[0]), loopback(Integer.parseInt(arguments[1])), Filter.ALL);
             System.out.println("listening");
             while (System.in.read() >= 0) {
                 // The test keeps the input open as long as it needs this process.
@@ -73,11 +90,45 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    private void accept(java.net.SocketAddress to) {
-        while (listening.isOpen()) {
+    /** Delays the bytes towards the target, and those that it sends back. */
+    public void delay(Duration inbound, Duration outbound) {
+        inboundNanos = inbound.toNanos();
+        outboundNanos = outbound.toNanos();
+    }
+
+    /** Delays both directions equally. */
+    public void roundTrip(Duration time) {
+        delay(time.dividedBy(2), time.dividedBy(2));
+    }
+
+    /** Limits the bandwidth of each connection; 0 lifts the limit. */
+    public void throttle(long bitsPerSecond) {
+        nanosPerByte = bitsPerSecond == 0 ? 0 : 8_000_000_000L / bitsPerSecond;
+    }
+
+    /** Silently drops all bytes. */
+    public void cut() {
+        isCut = true;
+    }
+
+    /** Ends the cut, and closes the connections that have lost bytes. */
+    public void mend() throws IOException {
+        isCut = false;
+        for (SocketChannel channel : broken) {
+            channel.close();
+        }
+    }
+
+    /** Returns how many bytes the chosen connections have carried, in both directions and without TCP's headers. */
+    public long bytes() {
+        return bytes.get();
+    }
+
+    private void accept(ServerSocketChannel listener, SocketAddress to, Filter filter) {
+        while (listener.isOpen()) {
             try {
-                SocketChannel from = listening.accept();
-                threads.execute(() -> join(from, to));
+                SocketChannel client = listener.accept();
+                threads.execute(() -> new Connection(filter).join(client, to));
             } catch (IOException e) {
                 // The channel was closed, which ends the loop.
                 continue;
@@ -85,39 +136,89 @@ public final class Relay implements AutoCloseable {
         }
     }
 
-    private void join(SocketChannel from, java.net.SocketAddress address) {
-        try (from;
-                SocketChannel to = SocketChannel.open(address)) {
-            threads.execute(() -> copy(to, from));
-            copy(from, to);
-        } catch (IOException e) {
-            // Nothing listens there. The client finds its connection closed.
-            return;
-        }
-    }
+    private final class Connection {
+        private final Filter filter;
+        private volatile Optional<Boolean> isChosen = Optional.empty();
+        private volatile boolean hasLost;
 
-    /** Copies until one end closes, and then closes both. */
-    private void copy(SocketChannel from, SocketChannel to) {
-        try (from;
-                to) {
-            InputStream in = Channels.newInputStream(from);
-            OutputStream out = Channels.newOutputStream(to);
-            byte[] chunk = new byte[CHUNK_BYTES];
-            for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-                if (nanosPerByte > 0) {
-                    Thread.sleep(Duration.ofNanos(read * nanosPerByte));
+        Connection(Filter filter) {
+            this.filter = filter;
+        }
+
+        void join(SocketChannel client, SocketAddress address) {
+            try (client;
+                    SocketChannel target = SocketChannel.open(address)) {
+                for (SocketChannel each : List.of(client, target)) {
+                    if (each.supportedOptions().contains(StandardSocketOptions.TCP_NODELAY)) {
+                        each.setOption(StandardSocketOptions.TCP_NODELAY, true);
+                    }
                 }
-                out.write(chunk, 0, read);
+                threads.execute(() -> copy(target, client, () -> outboundNanos));
+                copy(client, target, () -> inboundNanos);
+            } catch (IOException e) {
+                // Nothing listens there. The client finds its connection closed.
+                return;
             }
-        } catch (IOException | InterruptedException e) {
-            // One end was closed, which is the normal end of a connection.
-            return;
+        }
+
+        /** Copies until one end closes, and then closes both. Bytes that are still delayed are lost. */
+        private void copy(SocketChannel from, SocketChannel to, LongSupplier delayNanos) {
+            ExecutorService inOrder =
+                    Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
+            Future<?> lastDelayed = CompletableFuture.completedFuture(null);
+            try (from;
+                    to) {
+                InputStream in = Channels.newInputStream(from);
+                OutputStream out = Channels.newOutputStream(to);
+                byte[] buffer = new byte[CHUNK_BYTES];
+                for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+                    byte[] chunk = Arrays.copyOf(buffer, read);
+                    if (!isChosen(chunk)) {
+                        out.write(chunk);
+                    } else if (isCut || hasLost) {
+                        hasLost = true;
+                        broken.add(from);
+                    } else {
+                        bytes.addAndGet(read);
+                        TimeUnit.NANOSECONDS.sleep(read * nanosPerByte);
+                        if (delayNanos.getAsLong() == 0 && lastDelayed.isDone()) {
+                            // Without a queue, a slow receiver holds the sender back.
+                            out.write(chunk);
+                        } else {
+                            long dueNanos = System.nanoTime() + delayNanos.getAsLong();
+                            lastDelayed = inOrder.submit(() -> writeAt(dueNanos, chunk, out));
+                        }
+                    }
+                }
+            } catch (IOException | InterruptedException e) {
+                // One end was closed, which is the normal end of a connection.
+                return;
+            } finally {
+                inOrder.shutdownNow();
+            }
+        }
+
+        private boolean isChosen(byte[] chunk) {
+            if (isChosen.isEmpty()) {
+                filter.matches(chunk).ifPresent(matches -> isChosen = Optional.of(matches));
+            }
+            return isChosen.orElse(false);
         }
     }
 
+    private static Void writeAt(long dueNanos, byte[] chunk, OutputStream out)
+            throws IOException, InterruptedException {
+        TimeUnit.NANOSECONDS.sleep(dueNanos - System.nanoTime());
+        out.write(chunk);
+        return null;
+    }
+
+    /** Ends all connections, because an interrupt closes the channel on which a thread waits. */
     @Override
     public void close() throws IOException {
-        listening.close();
+        for (ServerSocketChannel listener : listeners) {
+            listener.close();
+        }
         threads.shutdownNow();
     }
 }

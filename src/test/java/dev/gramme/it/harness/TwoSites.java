@@ -4,22 +4,31 @@ import dev.gramme.testing.FreePorts;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/** Six processes with N = 6: three in rome, three in oslo, and a {@link SiteLink} with a round trip of 120 ms. */
+/** Six processes with N = 6: three in rome, three in oslo, and a link with a round trip of 120 ms. */
 public final class TwoSites implements AutoCloseable {
     public static final Duration ROUND_TRIP = Duration.ofMillis(120);
 
-    public final SiteLink link = new SiteLink();
+    private static final String BODY = "\"body\":\"";
+    /** Enough base64 for the beginning of a batch, which names its sender and its receiver. */
+    private static final int HEAD_CHARS = 20;
+
+    /** All connections between the bridges pass through it, but its faults apply only to those between the sites. */
+    public final Relay link = new Relay();
+
     public final List<TestNode> rome = new ArrayList<>();
     public final List<TestNode> oslo = new ArrayList<>();
 
@@ -31,7 +40,9 @@ public final class TwoSites implements AutoCloseable {
         for (String id : List.of("rome1", "rome2", "rome3", "oslo1", "oslo2", "oslo3")) {
             List<Integer> ports = FreePorts.next(2);
             places.put(id, Place.onLoopback(ports.get(0), "127.0.0.1:" + ports.get(1)));
-            int exposed = link.expose(ports.get(1), id.startsWith("rome") ? "oslo" : "rome");
+            int exposed = FreePorts.next();
+            String otherSite = id.startsWith("rome") ? "oslo" : "rome";
+            link.forward(Relay.loopback(exposed), Relay.loopback(ports.get(1)), chunk -> namesSite(chunk, otherSite));
             members.add(id + "=127.0.0.1:" + exposed + "/" + id.substring(0, 4));
         }
         List<String> flags = new ArrayList<>(List.of("--members", String.join(",", members), "--replicas", "6"));
@@ -45,6 +56,17 @@ public final class TwoSites implements AutoCloseable {
         for (TestNode node : all()) {
             await(node.id() + " has no incomplete partition", () -> Members.incompletePartitions(node) == 0);
         }
+    }
+
+    /** Returns whether a batch names a node of this site, or nothing if no batch begins in these bytes. */
+    private static Optional<Boolean> namesSite(byte[] chunk, String site) {
+        String text = new String(chunk, StandardCharsets.ISO_8859_1);
+        int at = text.indexOf(BODY) + BODY.length();
+        if (at < BODY.length() || at + HEAD_CHARS > chunk.length) {
+            return Optional.empty();
+        }
+        byte[] head = Base64.getDecoder().decode(text.substring(at, at + HEAD_CHARS));
+        return Optional.of(new String(head, StandardCharsets.ISO_8859_1).contains(site));
     }
 
     public List<TestNode> all() {

@@ -51,7 +51,7 @@ class HalfBrokenNodeIT {
         Prerequisites.requirePrograms("gcc", "prlimit");
         Shell.run(
                 "gcc", "-shared", "-fPIC", "-o", directory + "/hang.so", "src/test/resources/monitoring/hung-reads.c");
-        relay = Relay.between(RELAY_PORT, BRIDGE_PORT);
+        relay = new Relay().forward(RELAY_PORT, BRIDGE_PORT);
         Place plain = Place.onLoopback(FreePorts.next(), "127.0.0.1:" + BRIDGE_PORT);
         List<String> prefix =
                 List.of("env", "LD_PRELOAD=" + directory + "/hang.so", "HUNG_READS_SWITCH=" + directory + "/hanging");
@@ -107,7 +107,7 @@ class HalfBrokenNodeIT {
             awaitFinding("n3 is (not responding|degraded)");
             soon(() -> assertThat(sick.get(DOCTOR).body()).contains("inbound-blocked"));
         } finally {
-            relay = Relay.between(RELAY_PORT, BRIDGE_PORT);
+            relay = new Relay().forward(RELAY_PORT, BRIDGE_PORT);
         }
         sick.awaitReady();
         soon(() -> assertThat(healthy.get(DOCTOR).body())

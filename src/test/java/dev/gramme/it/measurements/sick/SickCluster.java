@@ -4,9 +4,11 @@ import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Operator;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.Relay;
 import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.testing.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -21,7 +23,7 @@ final class SickCluster implements AutoCloseable {
     private final Path slowDisk;
     private final TestCluster cluster;
     private final TestNode victim;
-    private final SlowLink link = new SlowLink();
+    private final Relay link = new Relay();
     private String victimUrl;
 
     SickCluster(Program.Build build, Path directory) throws IOException, InterruptedException {
@@ -60,13 +62,20 @@ final class SickCluster implements AutoCloseable {
 
     /** Restarts the node behind the link, which has no delay yet. */
     void insertLink() throws IOException, InterruptedException {
-        String http = link.to(victim.http());
+        String http = behindLink(victim.http());
         victim.stop();
-        victim.with("--advertise", link.to(victim.bridge()), "--advertise-http", http)
+        victim.with("--advertise", behindLink(victim.bridge()), "--advertise-http", http)
                 .start()
                 .awaitReady();
         victimUrl = "http://" + http;
         awaitWhole();
+    }
+
+    /** Both addresses are host:port. */
+    private String behindLink(String address) throws IOException {
+        int port = FreePorts.next();
+        link.forward(port, Integer.parseInt(address.replaceFirst(".*:", "")));
+        return "127.0.0.1:" + port;
     }
 
     /** Returns when the node is well again. */
@@ -80,9 +89,9 @@ final class SickCluster implements AutoCloseable {
             case HUNG_DISK -> delayFsyncs(Integer.MAX_VALUE, time);
             case RING_CHANGE -> changeRing(time);
             case SLOW_LINK -> {
-                link.delay(Duration.ofMillis(100));
+                link.delay(Duration.ofMillis(100), Duration.ZERO);
                 Thread.sleep(time);
-                link.delay(Duration.ZERO);
+                link.delay(Duration.ZERO, Duration.ZERO);
             }
         }
     }
@@ -119,7 +128,7 @@ final class SickCluster implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public void close() throws IOException {
         cluster.close();
         link.close();
     }
