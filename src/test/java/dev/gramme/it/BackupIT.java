@@ -174,11 +174,7 @@ class BackupIT {
     }
 
     private Process startProcess(String... arguments) throws IOException {
-        return new ProcessBuilder(Program.command(arguments))
-                .redirectErrorStream(true)
-                .redirectOutput(
-                        Files.createTempFile(directory, "killed", ".txt").toFile())
-                .start();
+        return Program.start(Files.createTempFile(directory, "killed", ".txt"), arguments);
     }
 
     private static void awaitFirstFile(Path data, Process process) {

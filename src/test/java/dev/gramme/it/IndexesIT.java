@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import io.vertx.core.json.JsonArray;
@@ -83,11 +84,9 @@ class IndexesIT {
     private static void answersQueries(TestCluster cluster) throws Exception {
         assertThat(list(cluster.node(3), ROME + "&from=8&to=14&reverse=true&values=true"))
                 .containsExactly("o12", "o10", "o8");
-        Process ls = new ProcessBuilder(cluster.node(1)
-                        .commandOnHost("ls", "orders", "--index", "due", "--equals", "Oslo", "--limit", "2"))
-                .redirectErrorStream(true)
-                .start();
-        assertThat(ls.inputReader().lines()).containsExactly("o1", "o3");
+        String ls = Shell.run(
+                cluster.node(1).commandOnHost("ls", "orders", "--index", "due", "--equals", "Oslo", "--limit", "2"));
+        assertThat(ls.lines()).containsExactly("o1", "o3");
 
         // No value is returned by an entry that it no longer has, although the index may still lag.
         cluster.node(1).put("/v1/kv/orders/o0", "{\"city\":\"Oslo\",\"due\":0}");

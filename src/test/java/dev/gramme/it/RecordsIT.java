@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,19 +156,13 @@ class RecordsIT {
                 List.of("--cluster", "copy", "--replicas", "1", "--partitions", "5"));
         try {
             copy.start();
-            run(cluster.node(1).commandOnHost("backup", "--to", backup));
+            Shell.run(cluster.node(1).commandOnHost("backup", "--to", backup));
             copy.awaitReady();
-            run(copy.commandOnHost("restore", "--from", backup));
+            Shell.run(copy.commandOnHost("restore", "--from", backup));
             return copy;
         } catch (Throwable e) {
             copy.close();
             throw e;
         }
-    }
-
-    private static void run(List<String> command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
     }
 }

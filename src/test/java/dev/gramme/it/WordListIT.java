@@ -54,10 +54,7 @@ class WordListIT {
             String[] command = {
                 "import", words.toString(), "--bucket", "words", "--concurrency", "192", "--url", cluster.urls()
             };
-            Process killed = new ProcessBuilder(Program.command(command))
-                    .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                    .start();
+            Process killed = Program.start(directory.resolve("killed.txt"), command);
             awaitImported(cluster, words, 0.05);
             killed.destroyForcibly().waitFor();
             Future<Program.Run> importing = background.submit(() -> Program.run(directory, command));

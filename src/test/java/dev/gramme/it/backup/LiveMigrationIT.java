@@ -8,6 +8,7 @@ import dev.gramme.it.harness.DynamoDb;
 import dev.gramme.it.harness.Figures;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.ItemChange;
@@ -216,9 +217,8 @@ class LiveMigrationIT {
     }
 
     private Process begin(String arguments) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder(Program.command(arguments.split(" ")))
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve(commands.size() + ".log").toFile());
+        ProcessBuilder builder =
+                Shell.logged(directory.resolve(commands.size() + ".log"), Program.command(arguments.split(" ")));
         builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
         builder.environment()
                 .putAll(Map.of(

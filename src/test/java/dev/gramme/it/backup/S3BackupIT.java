@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gramme.api.Json;
 import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.Workers;
@@ -69,10 +70,8 @@ class S3BackupIT {
 
     private static Started begin(String line) throws IOException {
         Path log = Files.createTempFile(directory, "command", ".txt");
-        ProcessBuilder builder = new ProcessBuilder(Program.command((line + " --url " + cluster.urls()).split(" ")))
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
+        ProcessBuilder builder = Shell.logged(log, Program.command((line + " --url " + cluster.urls()).split(" ")))
+                .directory(directory.toFile());
         builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
         builder.environment().putAll(s3.environment());
         return new Started(builder.start(), log);

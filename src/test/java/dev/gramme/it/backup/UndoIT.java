@@ -194,11 +194,7 @@ class UndoIT {
     @Test
     void the_doctor_notices_when_scheduled_backups_stop() throws Exception {
         Path log = directory.resolve("every.txt");
-        Process every = new ProcessBuilder(
-                        Program.command(words("backup --to ~/every --every 1s --keep 1s --overdue-after 1s")))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        Process every = Program.start(log, words("backup --to ~/every --every 1s --keep 1s --overdue-after 1s"));
         try {
             soon().untilAsserted(() -> assertThat(log).content().contains("; removed "));
         } finally {

@@ -135,6 +135,11 @@ public final class Program {
         return command;
     }
 
+    /** Starts a command in the background, with its output and its errors in {@code log}. */
+    public static Process start(Path log, String... arguments) throws IOException {
+        return Shell.logged(log, command(arguments)).start();
+    }
+
     /** The exit status and the output of a command. */
     public record Run(int status, String out, String err) {}
 

@@ -39,9 +39,7 @@ public final class SmallDisk {
 
     /** Adds space, like an operator who deletes files or grows the volume. */
     public void growTo(int mebibytes) throws IOException, InterruptedException {
-        if (run("mount", "-o", "remount,size=" + mebibytes + "m", directory.toString()) != 0) {
-            throw new AssertionError("the small disk at " + directory + " could not be grown");
-        }
+        Shell.run("mount", "-o", "remount,size=" + mebibytes + "m", directory.toString());
     }
 
     /** Takes all room that is left on a small disk, until the returned file in {@code directory} is deleted. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.Figures;
 import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,12 +45,7 @@ final class BenchRun implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(Program.command("bench", "--url", urls, "--latency-log", log.toString()));
         command.addAll(List.of(flags));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                .start();
-        return new BenchRun(process, log, output);
+        return new BenchRun(Shell.logged(output, command).start(), log, output);
     }
 
     /** Waits until the keys are written and the first requests are logged. */

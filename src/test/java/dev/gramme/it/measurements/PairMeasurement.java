@@ -10,7 +10,7 @@ import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.testing.figures.Medians;
 import java.io.IOException;
-import java.net.URI;
+import java.io.UncheckedIOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -80,17 +80,14 @@ class PairMeasurement {
         List<Block> ours = new ArrayList<>();
         List<Block> theirs = new ArrayList<>();
         try (TestCluster own = start(Program.own(), "own", flags);
-                TestCluster other = start(OTHER, "other", flags);
-                HttpClient http = HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .build()) {
+                TestCluster other = start(OTHER, "other", flags)) {
             for (TestCluster cluster : List.of(own, other)) {
-                fill(http, cluster);
+                fill(cluster);
             }
             for (int pair = 0; pair < PAIRS; pair++) {
                 boolean ownFirst = pair % 2 == 0;
-                Block first = block(http, ownFirst ? own : other);
-                Block second = block(http, ownFirst ? other : own);
+                Block first = block(ownFirst ? own : other);
+                Block second = block(ownFirst ? other : own);
                 ours.add(ownFirst ? first : second);
                 theirs.add(ownFirst ? second : first);
             }
@@ -106,7 +103,7 @@ class PairMeasurement {
     /**
      * Writes all keys, compares every partition so that its Merkle tree is in memory, and warms up the code of a put.
      */
-    private void fill(HttpClient http, TestCluster cluster) throws InterruptedException {
+    private void fill(TestCluster cluster) throws InterruptedException {
         Members.awaitAllUp(cluster);
         assertThat(cluster.node(1)
                         .put(
@@ -117,7 +114,7 @@ class PairMeasurement {
                         .statusCode())
                 .isBetween(200, 299);
         // Nodes that have just started may miss a deadline, and these puts are not measured.
-        failedPuts(http, cluster, IntStream.range(0, KEYS).toArray());
+        failedPuts(cluster, IntStream.range(0, KEYS).toArray());
         for (TestNode node : cluster.nodes()) {
             assertThat(node.post("/v1/cluster/repair", "").statusCode()).isEqualTo(202);
         }
@@ -127,15 +124,15 @@ class PairMeasurement {
                     .until(() -> Traffic.value(node.get("/q/metrics").body(), "gramme_repair_left") == 0);
         }
         for (int block = 0; block < WARM_UP_BLOCKS; block++) {
-            block(http, cluster);
+            block(cluster);
         }
     }
 
-    private Block block(HttpClient http, TestCluster cluster) throws InterruptedException {
+    private Block block(TestCluster cluster) throws InterruptedException {
         int[] numbers = random.ints(PUTS, 0, KEYS).toArray();
         Duration cpuTime = cpuTime(cluster);
         long start = System.nanoTime();
-        assertThat(failedPuts(http, cluster, numbers)).as("puts that failed").isZero();
+        assertThat(failedPuts(cluster, numbers)).as("puts that failed").isZero();
         return new Block(
                 (System.nanoTime() - start) / 1e9,
                 cpuTime(cluster).minus(cpuTime).toNanos() / 1e9);
@@ -145,7 +142,7 @@ class PairMeasurement {
         return cluster.nodes().stream().map(TestNode::cpuTime).reduce(Duration.ZERO, Duration::plus);
     }
 
-    private int failedPuts(HttpClient http, TestCluster cluster, int[] numbers) throws InterruptedException {
+    private int failedPuts(TestCluster cluster, int[] numbers) throws InterruptedException {
         byte[] value = new byte[VALUE_BYTES];
         random.nextBytes(value);
         AtomicInteger next = new AtomicInteger();
@@ -155,7 +152,7 @@ class PairMeasurement {
                 threads.execute(() -> {
                     for (int at = next.getAndIncrement(); at < numbers.length; at = next.getAndIncrement()) {
                         TestNode node = cluster.node(1 + at % NODES);
-                        failed.addAndGet(isPut(http, node, numbers[at], value) ? 0 : 1);
+                        failed.addAndGet(isPut(node, numbers[at], value) ? 0 : 1);
                     }
                 });
             }
@@ -163,17 +160,15 @@ class PairMeasurement {
         return failed.get();
     }
 
-    private static boolean isPut(HttpClient http, TestNode node, int number, byte[] value) {
-        HttpRequest put = HttpRequest.newBuilder(URI.create(node.url() + "/v1/kv/pair/key-" + number))
-                .timeout(TIMEOUT)
-                .PUT(HttpRequest.BodyPublishers.ofByteArray(value))
-                .build();
+    private static boolean isPut(TestNode node, int number, byte[] value) {
         try {
-            return http.send(put, HttpResponse.BodyHandlers.discarding()).statusCode() == 204;
-        } catch (IOException refused) {
-            return false;
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
+            HttpResponse<String> answer = node.send(
+                    "/v1/kv/pair/key-" + number,
+                    request -> request.version(HttpClient.Version.HTTP_1_1)
+                            .timeout(TIMEOUT)
+                            .PUT(HttpRequest.BodyPublishers.ofByteArray(value)));
+            return answer.statusCode() == 204;
+        } catch (UncheckedIOException refused) {
             return false;
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Place;
+import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.torture.Probes.Probe;
 import java.io.IOException;
@@ -103,10 +104,7 @@ record Backups(Stage stage) {
     }
 
     private Process start(List<String> command) throws IOException {
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(stage.directory().resolve("command.txt").toFile())
-                .start();
+        return Shell.logged(stage.directory().resolve("command.txt"), command).start();
     }
 
     private static int awaitEnd(Process command) throws InterruptedException {
