@@ -25,7 +25,9 @@ public final class Load implements AutoCloseable {
     private final String query;
     private final List<LoadClient> clients = new ArrayList<>();
     private final List<LoadPeriod> periods = new ArrayList<>();
+    /** Reads that missed the last acknowledged write. A sloppy quorum allows them, a strict one does not. */
     private final AtomicLong missed = new AtomicLong();
+
     private final AtomicLong withSiblings = new AtomicLong();
     private volatile boolean isAbandoned;
     private volatile LoadPeriod currentPeriod = new LoadPeriod("");
@@ -73,14 +75,6 @@ public final class Load implements AutoCloseable {
     /** Returns wrong responses, and requests that no retry cleared. The load stops at the first of them. */
     public Queue<String> wrong() {
         return runner.wrong();
-    }
-
-    /**
-     * Returns the number of reads that missed the last acknowledged write. A sloppy quorum allows them, a strict one
-     * does not.
-     */
-    public long missed() {
-        return missed.get();
     }
 
     public String table() {

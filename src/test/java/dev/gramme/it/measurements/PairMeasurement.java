@@ -121,7 +121,7 @@ class PairMeasurement {
         for (TestNode node : cluster.nodes()) {
             Awaitility.await("all partitions are compared")
                     .atMost(Duration.ofMinutes(5))
-                    .until(() -> Traffic.value(node.get("/q/metrics").body(), "gramme_repair_left") == 0);
+                    .until(() -> node.metric("gramme_repair_left") == 0);
         }
         for (int block = 0; block < WARM_UP_BLOCKS; block++) {
             block(cluster);

@@ -7,6 +7,7 @@ import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.Values;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
 import java.util.IntSummaryStatistics;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Compares transactions over two keys with single strong writes, in {@link RequestBlocks}, and lets many clients
- * compete for a few accounts.
+ * Compares strong writes with plain ones, and transactions over two keys with single strong writes, in {@link
+ * RequestBlocks}. Then it lets many clients compete for a few accounts.
  *
  * <p>Start it by hand, after {@code mvn package -DskipTests}:
  *
@@ -42,6 +43,7 @@ class TransactionMeasurement {
     private static final int HOT_CLIENTS = 32;
     private static final int WARM_UP_CLIENTS = 6;
     private static final String CHANGE = "{\"increment\":{\"/sum\":%d}}";
+    private static final String VALUE = Values.quoted("x".repeat(1_022));
 
     @TempDir
     private Path directory;
@@ -53,6 +55,7 @@ class TransactionMeasurement {
             Members.awaitAllUp(cluster);
             Members.awaitComplete(cluster);
             blocks.prepare(RequestBlocks.putJson("/v1/buckets/bank", "{\"consistency\":\"strong\"}"));
+            blocks.prepare(RequestBlocks.putJson("/v1/buckets/plain", "{\"conflictPolicy\":\"last-write-wins\"}"));
             Awaitility.await()
                     .until(() -> cluster.nodes().stream()
                             .allMatch(node -> node.post("/v1/transactions", transfer(ACCOUNTS))
@@ -60,8 +63,9 @@ class TransactionMeasurement {
                                     == 200));
             // Cold nodes miss deadlines under the full load.
             System.out.print(compete(cluster, WARM_UP_CLIENTS, ACCOUNTS, 3 * SECONDS));
-            String row = blocks.compare(
-                    "two of " + ACCOUNTS + " accounts",
+            String writes = blocks.compare("strong write, plain write", i -> put("bank", i), i -> put("plain", i));
+            String transactions = blocks.compare(
+                    "transaction over two of " + ACCOUNTS + " accounts, strong write",
                     i -> RequestBlocks.to("/v1/transactions")
                             .POST(HttpRequest.BodyPublishers.ofString(transfer(ACCOUNTS))),
                     i -> RequestBlocks.to(
@@ -70,9 +74,13 @@ class TransactionMeasurement {
                             .method("PATCH", HttpRequest.BodyPublishers.ofString(CHANGE.formatted(1))));
             Figures.show(
                     "transactions",
-                    "| keys | transactions/s | single writes/s | ratio |\n|---|---|---|---|\n" + row
+                    "| requests | first/s | second/s | ratio |\n|---|---|---|---|\n" + writes + transactions
                             + compete(cluster, HOT_CLIENTS, HOT_ACCOUNTS, SECONDS));
         }
+    }
+
+    private static HttpRequest.Builder put(String bucket, int number) {
+        return RequestBlocks.putJson("/v1/kv/" + bucket + "/value-" + number % ACCOUNTS, VALUE);
     }
 
     private static String transfer(int accounts) {

@@ -314,7 +314,6 @@ public final class TwoOwners {
     public Predicate<Message> dropBeforeDelivery = m -> false;
 
     public long bytes;
-    int messages;
     boolean keepsMessages = true;
     private final ArrayDeque<Flight> queue = new ArrayDeque<>();
     private long nanos = Long.MAX_VALUE - 3_000_000_000L;
@@ -339,7 +338,6 @@ public final class TwoOwners {
     }
 
     private void carry(Flight flight) {
-        messages++;
         if (keepsMessages) {
             sent.add(flight.message());
         }

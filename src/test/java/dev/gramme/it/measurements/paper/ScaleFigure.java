@@ -28,7 +28,7 @@ final class ScaleFigure {
         StringBuilder table = new StringBuilder("""
                 At any size, a join moves the minimum amount of data, and idle gossip costs each node the same. Planning time grows
                 fastest, so it would be the first bottleneck in a larger cluster. The column for gossip leaves out framing and the
-                bridge's pings; [Performance](../reference/performance.md#what-does-a-wider-cluster-cost) has all idle traffic.
+                bridge's pings.
 
                 | nodes | partitions | ring | list of members | memory for both | gossip per node | time to plan a join \
                 | partition copies that move | least possible | share of the data |

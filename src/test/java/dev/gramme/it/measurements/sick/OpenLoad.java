@@ -1,6 +1,7 @@
 package dev.gramme.it.measurements.sick;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Queue;
@@ -66,13 +67,20 @@ final class OpenLoad implements AutoCloseable {
         Map<Kind, Row.Latency> latencies = new EnumMap<>(Kind.class);
         samples.stream()
                 .collect(Collectors.groupingBy(Sample::kind))
-                .forEach((kind, some) -> latencies.put(
-                        kind,
-                        Row.Latency.of(some.stream()
-                                .mapToDouble(Sample::millis)
-                                .sorted()
-                                .toArray())));
-        return new Row(sickness, usesClient, isBefore, latencies, failures.get(), messages / samples.size());
+                .forEach((kind, some) -> latencies.put(kind, latencyOf(some)));
+        return new Row(
+                sickness,
+                usesClient,
+                isBefore,
+                latencyOf(samples),
+                latencies,
+                failures.get(),
+                messages / samples.size());
+    }
+
+    private static Row.Latency latencyOf(Collection<Sample> samples) {
+        return Row.Latency.of(
+                samples.stream().mapToDouble(Sample::millis).sorted().toArray());
     }
 
     /** Waits for the requests in flight. */

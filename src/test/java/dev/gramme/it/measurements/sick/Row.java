@@ -13,6 +13,7 @@ record Row(
         Sickness sickness,
         boolean usesClient,
         boolean isBefore,
+        Latency ofAll,
         Map<Kind, Latency> latencies,
         int failures,
         double messagesPerRequest) {
@@ -27,25 +28,26 @@ record Row(
                     sorted[(int) (sorted.length * 0.99)],
                     sorted[(int) (sorted.length * 0.999)]);
         }
+
+        String cell() {
+            return String.format(Locale.ROOT, "%.1f / %,.0f / %,.0f", p50, p99, p999);
+        }
     }
 
     static String table(Collection<Row> rows) {
-        return "| p50 / p99 / p99.9 in ms, while one node… | by | build | "
+        return "| p50 / p99 / p99.9 in ms, while one node… | by | build | all | "
                 + Stream.of(Kind.values()).map(kind -> kind.label + " | ").collect(Collectors.joining())
-                + "failed | messages per request |\n|---|---|---|" + "--:|".repeat(Kind.values().length + 2) + '\n'
+                + "failed | messages per request |\n|---|---|---|" + "--:|".repeat(Kind.values().length + 3) + '\n'
                 + rows.stream().map(row -> row.line() + '\n').collect(Collectors.joining());
     }
 
     String line() {
         StringJoiner cells = new StringJoiner(" | ", "| ", " |");
         cells.add(sickness.label).add(usesClient ? "client" : "HTTP").add(isBefore ? "before" : "now");
+        cells.add(ofAll.cell());
         for (Kind kind : Kind.values()) {
             Latency latency = latencies.get(kind);
-            cells.add(
-                    latency == null
-                            ? ""
-                            : String.format(
-                                    Locale.ROOT, "%.1f / %,.0f / %,.0f", latency.p50, latency.p99, latency.p999));
+            cells.add(latency == null ? "" : latency.cell());
         }
         return cells.add(Integer.toString(failures))
                 .add(String.format(Locale.ROOT, "%.2f", messagesPerRequest))

@@ -19,12 +19,15 @@ import java.util.List;
 /** Six nodes, the last of which can be made sick. */
 final class SickCluster implements AutoCloseable {
     private static final int NODES = 6;
+    private static final String SENT_MESSAGES = "gramme_bridge_sent_messages";
 
     private final Path slowDisk;
     private final TestCluster cluster;
     private final TestNode victim;
     private final Relay link = new Relay();
     private String victimUrl;
+    /** A restart resets the node's counter. */
+    private double sentBeforeRestarts;
 
     SickCluster(Program.Build build, Path directory) throws IOException, InterruptedException {
         Path library = directory.resolve("slow.so");
@@ -49,9 +52,10 @@ final class SickCluster implements AutoCloseable {
     }
 
     double sentMessages() {
-        return cluster.nodes().stream()
-                .mapToDouble(node -> node.metric("gramme_bridge_sent_messages"))
-                .sum();
+        return sentBeforeRestarts
+                + cluster.nodes().stream()
+                        .mapToDouble(node -> node.metric(SENT_MESSAGES))
+                        .sum();
     }
 
     void awaitWhole() {
@@ -87,6 +91,7 @@ final class SickCluster implements AutoCloseable {
             case FROZEN -> alternate(time.toMillis(), 0, time);
             case SLOW_DISK -> delayFsyncs(300, time);
             case HUNG_DISK -> delayFsyncs(Integer.MAX_VALUE, time);
+            case RESTARTED, KILLED -> restart(sickness == Sickness.KILLED, time);
             case RING_CHANGE -> changeRing(time);
             case SLOW_LINK -> {
                 link.delay(Duration.ofMillis(100), Duration.ZERO);
@@ -115,6 +120,19 @@ final class SickCluster implements AutoCloseable {
         Files.writeString(slowDisk, Integer.toString(millis));
         Thread.sleep(time);
         Files.delete(slowDisk);
+    }
+
+    /** The node is down for half of the time, and catches up in the rest. */
+    private void restart(boolean isKilled, Duration time) throws InterruptedException {
+        sentBeforeRestarts += victim.metric(SENT_MESSAGES);
+        if (isKilled) {
+            victim.kill9();
+        } else {
+            victim.stop();
+        }
+        Thread.sleep(time.dividedBy(2));
+        victim.start().awaitReady();
+        Thread.sleep(time.dividedBy(2));
     }
 
     /** Lowers and restores the node's weight in turn, until the time is over. */

@@ -12,6 +12,8 @@ enum Sickness {
     FROZEN("freezes"),
     SLOW_DISK("takes 300 ms for an fsync"),
     HUNG_DISK("has a hung disk"),
+    RESTARTED("is restarted"),
+    KILLED("is killed and started again"),
     RING_CHANGE("gains or loses partitions"),
     /** It comes last, because the node stays behind a proxy. */
     SLOW_LINK("has a link with 100 ms of delay");
