@@ -147,6 +147,19 @@ def test_a_page_sends_only_the_requests_that_it_needs(node: FakeNode) -> None:
     assert "tea" in browser.attributes()
 
 
+def test_a_view_that_handles_its_own_error_sees_no_empty_session_during_an_outage(node: FakeNode) -> None:
+    def greet() -> object:
+        try:
+            return int("no number")
+        except ValueError:
+            return session.get("user")
+
+    browser = Browser(node.url)
+    browser.visit(lambda: session.update(user="ann"))
+    node.handler = unavailable
+    assert browser.visit(greet).status_code == 500
+
+
 def test_an_error_page_is_shown_during_an_outage(node: FakeNode) -> None:
     def log_out_carelessly() -> None:
         with suppress(GrammeError):

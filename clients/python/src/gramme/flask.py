@@ -5,6 +5,7 @@ import sys
 import time
 from collections.abc import Callable
 from contextlib import suppress
+from traceback import walk_tb
 from typing import Any
 
 import flask
@@ -58,7 +59,7 @@ class GrammeSession(SecureCookieSession):
     def _load(self) -> None:
         if not (source := self._source) or not self._stored_id:
             return
-        self.accessed, is_error_page = True, sys.exc_info()[1] is not None
+        self.accessed, is_error_page = True, _is_error_page()
         try:
             loaded = source.load(self._stored_id)
         except GrammeError as error:
@@ -73,6 +74,11 @@ class GrammeSession(SecureCookieSession):
             else:
                 self._stored_id = None
             self._source = None
+
+
+def _is_error_page() -> bool:
+    """Whether Flask itself is handling an exception. One that a view has caught has not reached these methods."""
+    return any(frame.f_code.co_name in ("full_dispatch_request", "wsgi_app") for frame, _ in walk_tb(sys.exc_info()[2]))
 
 
 def _loading(method: Callable[..., Any]) -> Callable[..., Any]:
