@@ -32,6 +32,10 @@ class Login(BaseModel):
     password: SecretStr
 
 
+class Member(BaseModel):
+    user_id: int = Field(serialization_alias="userId")
+
+
 class Guild(BaseModel):
     members: set[Maker]
 
@@ -49,6 +53,7 @@ BY_HAND = Format[Tea](
         (list[Maker | Farm], [ANN, Farm(name="Bob", acres=2)]),
         (RootModel[list[Decimal]], RootModel[list[Decimal]]([Decimal("1.0")])),
         (Guild, Guild(members={ANN})),
+        (Member, Member(user_id=7)),
     ],
 )
 def test_a_model_comes_back(client: Gramme, key: str, kind: Any, value: object) -> None:

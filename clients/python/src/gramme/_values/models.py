@@ -32,14 +32,17 @@ def with_quoted_decimals(found: Any, model: Any) -> Any:
 
 
 def _dump(model: Any, mode: str) -> Any:
+    fields = type(model).model_fields
+    aliases = {name: field.serialization_alias or name for name, field in fields.items()}
+    # A model can't read an alias that is only for its output.
+    by_alias = all(alias == name or fields[name].validation_alias for name, alias in aliases.items())
     try:
-        return model.model_dump(mode=mode, by_alias=True, round_trip=True)
+        return model.model_dump(mode=mode, by_alias=by_alias, round_trip=True)
     except TypeError:
         if mode == "json":
             raise
         # Pydantic fails on a set of models, because their dictionaries can't be hashed.
-        fields = type(model).model_fields
-        return {field.serialization_alias or name: getattr(model, name) for name, field in fields.items()}
+        return {alias if by_alias else name: getattr(model, name) for name, alias in aliases.items()}
 
 
 def _unquoted(written: Any, value: Any) -> Any:
