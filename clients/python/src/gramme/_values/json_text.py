@@ -56,17 +56,21 @@ def dumps_plain(value: object) -> bytes | None:
     # The encoder also takes tuples, subclasses and numbers as keys. Going level by level keeps most loops in C.
     level: list[Any] = [value]
     for _ in range(_MAX_PLAIN_DEPTH):
-        if _SCALARS.issuperset(map(type, level)):
+        if (kinds := set(map(type, level))) <= _SCALARS:
             return data
-        nested = [each for each in level if type(each) not in _SCALARS]
-        objects = [each for each in nested if type(each) is dict]
-        arrays = [each for each in nested if type(each) is list] if len(objects) < len(nested) else []
-        if len(objects) + len(arrays) < len(nested) or not {str}.issuperset(map(type, set().union(*objects))):
+        objects, arrays = _all_of(dict, level, kinds), _all_of(list, level, kinds)
+        if kinds - _SCALARS - {dict, list} or not {str}.issuperset(map(type, set().union(*objects))):
             break
         level = list(chain.from_iterable(map(dict.values, objects)))
         for array in arrays:
             level += array
     return None
+
+
+def _all_of(kind: type, level: list[Any], kinds: set[type]) -> list[Any]:
+    if kind not in kinds:
+        return []
+    return level if len(kinds) == 1 else [each for each in level if type(each) is kind]
 
 
 def dumps(value: object, *, sortable: bool = False) -> bytes:
