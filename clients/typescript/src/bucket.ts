@@ -92,7 +92,8 @@ export class Bucket<T> {
       await writeAll(this.#keyspace, [...lastOfEachKey.values()], options);
     } catch (error) {
       if (!(error instanceof GrammeError)) throw error;
-      throw new OutcomeUnknownError(`some values may have been written: ${error.message}`, error.status, error.problem);
+      const { message, status, problem, cause } = error;
+      throw new OutcomeUnknownError(`some values may have been written: ${message}`, status, problem, { cause });
     }
   }
 

@@ -39,6 +39,12 @@ test("only the put that fails in its batch is sent again, with its idempotency k
   assert.deepEqual(batches.at(-1), [batches[0]?.[3]]);
 });
 
+test("a refused certificate is no outage for putAll either", async () => {
+  const refusal = Object.assign(new Error("unknown issuer"), { code: "UNABLE_TO_VERIFY_LEAF_SIGNATURE" });
+  const client = connect("https://store.test", { tls: { lookup: (_host, _options, done) => done(refusal, []) } });
+  await assert.rejects(client.bucket("b").putAll(KEYS.map((key) => [key, 1])), { isTransient: false });
+});
+
 test("a delayed batch does not undo many later writes", async (t) => {
   const proxy = await fakeNode(t, forwarding());
   const [url = ""] = clusterUrls().split(",");
