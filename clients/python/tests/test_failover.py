@@ -146,8 +146,9 @@ def test_a_late_answer_counts_and_its_node_gets_a_reminder(node: FakeNode, other
         until(lambda: other.requests)
         return answering(204)(request)
 
-    with Gramme(node.url, remote=other.url, timeout=4) as client:
-        client.bucket("values").get(key)
+    node.handler = answering(200, 1, **{"gramme-ring": "1 1800000000000"})
+    with Gramme(node.url, remote=other.url) as client:
+        client.bucket("values").get(key)  # The client learns the time, and so dates its writes.
         node.handler, other.handler = answer_after_the_retry, other.frozen
         assert client.bucket("values").set(key, 1)
     first, reminder = (request.headers for request in node.requests if request.method == "PUT")
@@ -177,7 +178,7 @@ def test_a_slow_lookup_outlives_its_call_but_sends_no_failed_write(
 
     monkeypatch.setattr("gramme._transport.runtime.socket", SimpleNamespace(getaddrinfo=resolve, SOCK_STREAM=0))
     node.handler, client = answering(200, 1), Gramme(f"http://store.test:{node.server_port}", timeout=0.2)
-    with pytest.raises(RequestFailedError, match="timed out"):
+    with pytest.raises(RequestFailedError, match=r"timed out|timeout passed"):
         client.bucket("values").set("a", 1)
     node.thawed.set()
     client._transport.timeout = 60

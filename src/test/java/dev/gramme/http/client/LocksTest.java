@@ -299,8 +299,15 @@ class LocksTest {
         try (Gramme own = Gramme.connect(server.url())) {
             assertThat(ClientWarnings.watching(soFar -> {
                         own.locks("locks").withLease(Duration.ofSeconds(6)).acquire("forgotten", SOON);
-                        System.gc();
-                        Awaitility.await().atMost(SOON).until(() -> !soFar.isEmpty());
+                        // Another thread may still refer to the lock during the first collection.
+                        Awaitility.await()
+                                .pollDelay(Duration.ZERO)
+                                .pollInterval(Duration.ofSeconds(3))
+                                .atMost(SOON)
+                                .until(() -> {
+                                    System.gc();
+                                    return !soFar.isEmpty();
+                                });
                     }))
                     .anyMatch(warning -> warning.contains("forgotten was never closed"));
         }
