@@ -29,7 +29,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Fetches the credentials of a role from AWS's Security Token Service (STS), or from the machine's own services. */
+/**
+ * Fetches the credentials of a role from AWS's Security Token Service (STS), or from the machine's own services.
+ *
+ * <p>The providers of the SDK's {@code auth} module would replace only the 60 lines for containers, instances and
+ * processes, and need over 3 MB of libraries. Roles, also those in profiles, would need its STS client as well.
+ */
 final class TemporaryCredentials {
     private static final int TIMEOUT_MILLIS = 10_000;
     /** Outside EC2 nothing answers, so the wait is short. */
