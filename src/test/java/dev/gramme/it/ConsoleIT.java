@@ -379,6 +379,34 @@ class ConsoleIT {
     }
 
     @Test
+    void a_dead_member_is_evicted_and_then_shown_as_such(@TempDir Path own) throws Exception {
+        try (TestCluster four = TestCluster.start(own, 4, "--partitions", "8")) {
+            Members.awaitAllUp(four);
+            Members.awaitComplete(four);
+            TestNode dead = four.node("n4");
+            four.forget(dead);
+            dead.kill9();
+            Awaitility.await("all members know of the death")
+                    .atMost(SOON)
+                    .until(() -> four.nodes().stream()
+                            .allMatch(one -> "down".equals(Members.liveness(one).get("n4"))));
+
+            tab.open(consoleOf(four.node("n1")), "change");
+            tab.click("#evict button");
+            tab.see("#plan", "n4 is evicted");
+            tab.click("#commit");
+            tab.click("#agree");
+            tab.see("#note-action", "The ring is now at version 2");
+
+            tab.open(consoleOf(four.node("n1")), "cluster");
+            tab.see("#member-n4", "evicted");
+            tab.see("main", "Purges of tombstones wait until n4");
+            tab.open(consoleOf(node), "cluster");
+            assertThat(tab.problems()).allMatch(problem -> problem.matches(".*/v1/cluster/plan.*409.*"));
+        }
+    }
+
+    @Test
     void the_page_says_that_its_node_is_silent_until_it_answers_again() {
         tab.open(consoleOf(node), "cluster");
         tab.see("#member-n1", "n1");
