@@ -58,7 +58,9 @@ final class ChangeEvents {
         List<String> added = onlyIn(to, from);
         List<String> removed = onlyIn(from, to);
         String details = Stream.concat(
-                        added.stream().map("add "::concat), removed.stream().map("remove "::concat))
+                        added.stream().map("add "::concat),
+                        removed.stream()
+                                .map(node -> (new NodeId(node).equals(to.evicted()) ? "evict " : "remove ") + node))
                 .collect(Collectors.joining(", "));
         String title = "The change to ring " + to.version() + (details.isEmpty() ? " " : " (" + details + ") ") + verb;
         add(

@@ -26,9 +26,10 @@ record Roster(
         Set<NodeId> older,
         Membership settled,
         @Nullable Membership target) {
-    record Membership(long version, Set<NodeId> members) {
+    record Membership(
+            long version, Set<NodeId> members, @Nullable NodeId evicted) {
         static Membership of(Ring ring) {
-            return new Membership(ring.version(), ring.members().keySet());
+            return new Membership(ring.version(), ring.members().keySet(), ring.evicted());
         }
     }
 

@@ -98,7 +98,8 @@ class HistoryTest {
     private static Roster.Membership ring(long version, int members) {
         return new Roster.Membership(
                 version,
-                IntStream.rangeClosed(1, members).mapToObj(HistoryTest::n).collect(Collectors.toSet()));
+                IntStream.rangeClosed(1, members).mapToObj(HistoryTest::n).collect(Collectors.toSet()),
+                null);
     }
 
     private void start(int members) {
@@ -230,6 +231,16 @@ class HistoryTest {
                 .containsExactly(
                         "The change to ring 2 (remove n3) began", "The change to ring 2 (remove n3) was withdrawn",
                         "The change to ring 2 (add n4) began", "The change to ring 2 (add n4) is complete");
+    }
+
+    @Test
+    void an_eviction_is_not_called_a_removal() {
+        start(3);
+        target = new Roster.Membership(2, ring(2, 2).members(), new NodeId("n3"));
+        pass(2);
+        assertThat(history().events())
+                .extracting(Event::title)
+                .containsExactly("The change to ring 2 (evict n3) began");
     }
 
     @Test
