@@ -6,7 +6,7 @@
 #   src/test/resources/released/make.sh ../released
 #
 # If the checkout also has a native executable, the nodes and commands use it, which is much faster. The script needs
-# the ports 24801 to 24814 of loopback, curl 7.75 or later, npm, zip and unzip.
+# the ports 24801 to 24814 of loopback, curl 7.75 or later, npm, Python with hatchling, zip and unzip.
 #
 # Fixtures before 0.6.0 are named after the commit of their release. Each is from this script as of the next release,
 # except that those of 8d6e875 are from commit 85476ebd, and those of 3c9524ec from commit 71917146.
@@ -296,6 +296,7 @@ help() {
 }
 help >"$out/help.txt"
 "$released/.ci/release/npm.sh" "$work"
+"$released/.ci/release/wheel.sh" "$work"
 
 # A secured ring of four nodes in three sites, of which the fourth has joined later, and purged tombstones.
 for n in 1 2 3; do start $n --collect-after 2; done
@@ -468,6 +469,7 @@ unzip -qt "$out/closed.zip" marks buckets.copy
 rm -rf "$fixtures"
 mv "$out" "$fixtures"
 mv "$work/gramme-$version-client-npm.tgz" "$fixtures/../typescript/$version.tgz"
+mv "$work"/gramme_client-*.whl "$fixtures/../python/$version.whl"
 sed -i -E "/^## Version ${version%.0}$/,+2 s/^(This version is not released yet|Commit \w+)/Commit $commit/" "$upgrade_page"
 grep -q "^Commit $commit" "$upgrade_page" || fail "the fixtures are recorded, but upgrade.md has no place for $commit"
 rm -r "$work"

@@ -21,11 +21,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Installs the release's wheel outside the checkout, and runs the client's tests, its manual and Django on that. */
 @Tag("native-in-ci")
 @Tag("mostly-waits")
 class PythonClientIT {
+    private static final Path RELEASED =
+            Path.of("src/test/resources/released/python").toAbsolutePath();
+
     @TempDir
     private static Path directory;
 
@@ -36,7 +41,7 @@ class PythonClientIT {
     @BeforeAll
     static void installWheel() throws Exception {
         Python.require("django", "flask", "gunicorn", "hatchling", "pip", "pytest");
-        Python.require("freezegun", "gevent", "opentelemetry.sdk", "pydantic");
+        Python.require("freezegun", "gevent", "httpx", "opentelemetry.sdk", "pydantic");
         workspace = new Workspace(directory);
         client = workspace.copy("clients/python");
         workspace.run(new ProcessBuilder(".ci/release/wheel.sh", directory.toString()));
@@ -55,6 +60,21 @@ class PythonClientIT {
                     .isNotEmpty()
                     .containsExactlyElementsOf(matches("# => (.*)", manual));
             workspace.run(python(cluster.urls(), "-m", "pytest", "-q", "--tb=short"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = "0.7.0")
+    void a_program_for_a_released_client_runs_with_this_one_and_both_read_each_others_data(
+            String version, @TempDir Path nodes) throws Exception {
+        List<Path> clients = List.of(RELEASED.resolve(version + ".whl"), installed);
+        try (TestCluster cluster = TestCluster.start(nodes, 1, "--partitions", "8", "--replicas", "1")) {
+            Members.awaitComplete(cluster);
+            for (int run = 0; run < 3; run++) {
+                ProcessBuilder python = python(cluster.urls(), RELEASED + "/" + version + ".py", "" + run);
+                python.environment().put("PYTHONPATH", clients.get(run % 2).toString());
+                workspace.run(python);
+            }
         }
     }
 
