@@ -150,7 +150,7 @@ final class PageRead {
             // No later value can be used.
             ended.accept(Page.MAX_BYTES);
         };
-        requests.get(event.key(), index == 0 ? query.memory() : ahead, otherwise, read -> {
+        requests.getValue(event.key(), index == 0 ? query.memory() : ahead, otherwise, read -> {
             events.set(index, new Event(event.key(), event.at(), event.next(), event.wallMillis(), read, null));
             int size = StateCodec.sizeHint(read.replicaState());
             // This estimate of a value's size falls slowly, or one small value would let the next read ask for many

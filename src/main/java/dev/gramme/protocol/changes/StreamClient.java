@@ -1,6 +1,7 @@
 package dev.gramme.protocol.changes;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Preconditions;
@@ -12,6 +13,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.FanOut;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
@@ -30,6 +32,13 @@ import java.util.function.LongConsumer;
 final class StreamClient {
     /** Publishing a page takes a {@link #trim} of each of its keys. On a busy node, one would always be refused. */
     private static final RetryPolicy RETRIES = new RetryPolicy(8, 25, 100, RetryPolicy::isOverload);
+
+    /** Only a full queue is worth waiting for. A reader that is short of memory gets a shorter answer at once. */
+    private static final RetryPolicy VALUE_RETRIES = new RetryPolicy(
+            8,
+            25,
+            100,
+            outcome -> outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.OVERLOADED);
 
     final ChangeStreams.Node node;
     private final InternalClient client;
@@ -64,13 +73,24 @@ final class StreamClient {
 
     /** The same for a reader, whose memory is charged for the value. */
     void get(Key key, Reservation memory, Consumer<ChangesOutcome> otherwise, Consumer<GetOutcome.Read> then) {
-        client.get(new GetCommand(key, RequestOptions.FROM_MAJORITY, memory), (outcome, now) -> {
+        client.get(new GetCommand(key, RequestOptions.FROM_MAJORITY, memory), either(otherwise, then));
+    }
+
+    /** Reads one of many values. Without retries, a busy node would refuse one, and so waste all later ones. */
+    void getValue(Key key, Reservation memory, Consumer<ChangesOutcome> otherwise, Consumer<GetOutcome.Read> then) {
+        GetCommand command = new GetCommand(key, RequestOptions.FROM_MAJORITY, memory);
+        client.get(command, VALUE_RETRIES, node.now(), either(otherwise, then));
+    }
+
+    private static BiConsumer<GetOutcome, Now> either(
+            Consumer<ChangesOutcome> otherwise, Consumer<GetOutcome.Read> then) {
+        return (outcome, now) -> {
             switch (outcome) {
                 case GetOutcome.Read read -> then.accept(read);
                 case GetOutcome.Failed failed ->
                     otherwise.accept(new ChangesOutcome.Failed(failed.failure(), failed.detail()));
             }
-        });
+        };
     }
 
     /** Writes the head of a shard, or a page, if the conditions in {@code preconditions} hold. */

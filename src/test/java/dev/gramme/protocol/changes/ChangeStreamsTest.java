@@ -64,6 +64,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     private final Queue<BiConsumer<PutOutcome, Now>> puts = new ArrayDeque<>();
     private PutCommand lastPut;
     private Key lastRead;
+    private Consumer<Now> lastTimer;
     private boolean isHistory;
     private boolean reachesMajority;
     private Now now = NOW;
@@ -134,6 +135,21 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
         ChangesOutcome.Found answer = (ChangesOutcome.Found) answers.getFirst();
         assertThat(answer.events()).hasSize(3);
         assertThat(answer.next().index()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OVERLOADED,3", "NO_MEMORY,1", "UNAVAILABLE,1"})
+    void a_failed_read_of_a_value_ends_the_answer_unless_only_a_queue_was_full(Failure failure, int events) {
+        read(SHARD);
+        endReadOfHead(3);
+        gets.remove().accept(EMPTY, NOW);
+        gets.remove().accept(new GetOutcome.Failed(failure, "refused"), NOW);
+        lastTimer.accept(NOW);
+        while (!gets.isEmpty()) {
+            gets.remove().accept(EMPTY, NOW);
+        }
+
+        assertThat(((ChangesOutcome.Found) answers.getFirst()).events()).hasSize(events);
     }
 
     @Test
@@ -396,5 +412,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
 
     /** No timer fires. */
     @Override
-    public void after(int millis, Consumer<Now> then) {}
+    public void after(int millis, Consumer<Now> then) {
+        lastTimer = then;
+    }
 }
