@@ -180,7 +180,12 @@ public final class ControlPlane {
             case ControlEvent.Received received -> messages.receive(received.from(), received.message());
             case ControlEvent.Undeliverable undelivered ->
                 messages.undeliverable(undelivered.to(), undelivered.message());
-            case ControlEvent.SelfChanged changed -> self.changed(changed);
+            case ControlEvent.SelfChanged changed -> {
+                self.changed(changed);
+                if (changed.writable()) {
+                    ring.diskHasRoom();
+                }
+            }
             case ControlEvent.SetBucket set ->
                 buckets.set(set, messages.swim().records(), publisher::possiblyOlder, now, effects);
             case ControlEvent.DraftBucket draft ->

@@ -376,6 +376,10 @@ public final class RingAgreement {
         advance();
     }
 
+    void diskHasRoom() {
+        persister.retryNow();
+    }
+
     /** Carries out any command but {@link ClusterCommand.Join}. */
     public ClusterCommandOutcome administer(
             ClusterCommand command, SortedMap<NodeId, MemberDescriptor> known, SortedMap<NodeId, Liveness> liveness) {

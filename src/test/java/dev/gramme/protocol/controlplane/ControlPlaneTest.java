@@ -2,14 +2,18 @@ package dev.gramme.protocol.controlplane;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.Liveness.State;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.StagedChange;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -141,6 +145,27 @@ class ControlPlaneTest {
             Liveness liveness = process.plane.view().liveness().get(ControlCluster.node(4));
             assertEquals(new Liveness(State.UP, false), liveness);
         }
+    }
+
+    @Test
+    void a_node_uses_the_ring_change_that_its_full_disk_refused_as_soon_as_it_has_room() {
+        cluster.startAll();
+        cluster.run(2_000);
+        Process full = cluster.at(4);
+        full.isDiskFull = true;
+        full.handle(new ControlEvent.SelfChanged(true, false));
+        ClusterCommand stage = new ClusterCommand.Stage(StagedChange.Kind.WEIGHT, ControlCluster.node(3), 50, null);
+        cluster.at(1).handle(new ControlEvent.Administer(1, stage));
+        cluster.at(1).handle(new ControlEvent.Administer(2, new ClusterCommand.Plan()));
+        RingPlan plan = cluster.at(1).answer().plan();
+        cluster.at(1).handle(new ControlEvent.Administer(3, new ClusterCommand.Commit(plan.id())));
+        cluster.run(500);
+        assertNull(full.plane.view().topology().target());
+
+        full.isDiskFull = false;
+        full.handle(new ControlEvent.SelfChanged(true, true));
+        cluster.run(30);
+        assertEquals(plan.after(), full.plane.view().topology().latest());
     }
 
     @Test

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * hear only of what a crash can't undo, so the node gossips {@link #durable}, not its newest state.
  *
  * <p>This class does no I/O. {@link #nextWrite} hands out one write at a time, always of the newest state, and
- * {@link #persisted} takes its result. A failed write is repeated after a second.
+ * {@link #persisted} takes its result. A failed write is repeated after a second, or when the disk has room again.
  *
  * <p>A write can also mark the node's data as incomplete, up to a given epoch.
  */
@@ -78,6 +78,11 @@ public final class TopologyWriteTracker {
             failedNanos = now.nanos();
         }
         pending = null;
+    }
+
+    /** Ends the wait after a failed write, because a new owner refuses writes until it has stored the proposal. */
+    public void retryNow() {
+        isBackingOff = false;
     }
 
     public void tick(Now now) {
