@@ -43,9 +43,9 @@
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
     <!-- Newer than the platform's, for their security fixes. Quarkus patches Netty and Vert.x for native images, so only
          a native build shows that an update works. -->
-    <netty.version>4.1.141.Final</netty.version>
+    <netty.version>4.1.142.Final</netty.version>
     <vertx.version>4.5.36</vertx.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <bouncy-castle.version>1.87</bouncy-castle.version>
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
     <surefire-plugin.version>3.5.4</surefire-plugin.version>
