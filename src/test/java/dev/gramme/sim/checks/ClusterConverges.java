@@ -4,6 +4,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
@@ -13,12 +15,14 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.SimStore;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.RingChangeInjector;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -40,6 +44,9 @@ public final class ClusterConverges {
 
     private final SimCluster cluster;
     private final RingChangeInjector ringChanges;
+
+    /** The partitions in which the latest comparison has passed over different ballots. */
+    private final SortedSet<Integer> excused = new TreeSet<>();
 
     public ClusterConverges(SimCluster cluster, RingChangeInjector ringChanges) {
         this.cluster = cluster;
@@ -79,7 +86,8 @@ public final class ClusterConverges {
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
             remaining = check.get();
         }
-        cluster.history().tally().judged(getClass(), cluster.partitions());
+        cluster.history().tally().judged(getClass(), cluster.partitions() - excused.size());
+        excused.forEach(partition -> cluster.history().tally().excused(getClass(), Excuse.NO_MAJORITY));
         String limit = History.seconds(limitNanos) + " after the last fault ";
         return remaining.stream().map(limit::concat).toList();
     }
@@ -123,6 +131,7 @@ public final class ClusterConverges {
 
     /** No client has read anything before this check, so only anti-entropy can have made the states equal. */
     private void checkEqualStates(Ring settled, List<String> remaining) {
+        excused.clear();
         for (int partition = 0; partition < settled.partitions(); partition++) {
             List<NodeId> owners = new ArrayList<>(settled.owners(partition));
             owners.removeAll(cluster.pool().destroyed());
@@ -135,14 +144,47 @@ public final class ClusterConverges {
             for (NodeId owner : owners.subList(1, owners.size())) {
                 SortedMap<Key, VersionSet> states = states(owner, partition);
                 if (!states.equals(expected) && !compared(states).equals(compared(expected))) {
-                    remaining.add(owner + " and " + first + " still had different states of partition " + partition
-                            + ": " + onlyIn(states, expected) + " and " + onlyIn(expected, states));
+                    if (hasLostMajority(settled, partition)
+                            && withoutBallots(states).equals(withoutBallots(expected))) {
+                        excused.add(partition);
+                    } else {
+                        remaining.add(owner + " and " + first + " still had different states of partition " + partition
+                                + ": " + onlyIn(states, expected) + " and " + onlyIn(expected, states));
+                    }
                 } else if (trees(owner).root(partition) != root) {
                     remaining.add(
                             owner + " and " + first + " had different trees over the same partition " + partition);
                 }
             }
         }
+    }
+
+    /**
+     * Whether too few owners can vote until a dead one is removed, because an incomplete owner needs all others to
+     * become complete. The upkeep of tables still reads their strong keys at intervals, and each failed read raises a
+     * ballot at its proposer alone, more often than anti-entropy copies it.
+     */
+    private boolean hasLostMajority(Ring settled, int partition) {
+        List<NodeId> owners = settled.owners(partition);
+        long voters = owners.stream()
+                .filter(owner -> !cluster.pool().isDestroyed(owner))
+                .filter(owner ->
+                        !cluster.node(owner).disk().incompletePartitions().isIncomplete(partition))
+                .count();
+        return voters < Ring.majorityOf(owners.size()) && owners.stream().anyMatch(cluster.pool()::isDestroyed);
+    }
+
+    private static SortedMap<Key, VersionSet> withoutBallots(SortedMap<Key, VersionSet> states) {
+        SortedMap<Key, VersionSet> compared = compared(states);
+        compared.replaceAll((key, state) -> {
+            Register old = Register.of(state);
+            return new VersionSet(
+                    state.context(),
+                    state.siblings(),
+                    state.replaced(),
+                    new Register(Ballot.NONE, Ballot.NONE, old.requests(), old.lock(), old.changes(), old.plainPast()));
+        });
+        return compared;
     }
 
     private static SortedMap<Key, VersionSet> onlyIn(
