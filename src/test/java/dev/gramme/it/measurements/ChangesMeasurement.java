@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,13 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Measures streams of changes on three nodes: the cost of waiting readers, the CPU time of a write, and the delay of an
  * event. {@code -Dgramme.changes.seconds} sets the length of a block of writes. With the default, a run takes less than
- * four minutes.
+ * three minutes.
  *
  * <p>The nodes' files are in {@code java.io.tmpdir}. An event waits for up to five fsyncs in a row, so use a directory
  * in memory ({@code /dev/shm}) to exclude the disk.
  */
 class ChangesMeasurement {
-    private static final int SECONDS = Integer.getInteger("gramme.changes.seconds", 6);
+    private static final int SECONDS = Integer.getInteger("gramme.changes.seconds", 3);
     private static final int ROUNDS = 3;
     private static final int WRITERS = 32;
     private static final int READERS = 500;
@@ -237,8 +237,9 @@ class ChangesMeasurement {
 
     private static String percentiles(List<Write> writes, ToLongFunction<Write> nanos) {
         long[] sorted = writes.stream().mapToLong(nanos).sorted().toArray();
-        return IntStream.of(50, 90, 99)
-                .mapToObj(p -> "p" + p + " " + sorted[sorted.length * p / 100] / 1_000_000 + " ms")
+        return Stream.of("50", "99", "99.9")
+                .map(p ->
+                        "p" + p + " " + sorted[(int) (sorted.length * Double.parseDouble(p) / 100)] / 1_000_000 + " ms")
                 .collect(Collectors.joining(", ", "", ", at most " + sorted[sorted.length - 1] / 1_000_000 + " ms"));
     }
 

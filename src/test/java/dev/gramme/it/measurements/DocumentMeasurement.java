@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
  * <pre>mvn -Dit.test=DocumentMeasurement failsafe:integration-test</pre>
  *
  * <p>The table is printed and written to {@code target/figures/documents.md}. System properties: {@code
- * gramme.documents.requests}, the requests in each block (10,000), {@code gramme.documents.pairs}, the number of
- * pairs (10), and {@code gramme.documents.only}, the beginning of the name of a comparison.
+ * gramme.documents.requests}, the requests in each block (2,000), {@code gramme.documents.pairs}, the number of
+ * pairs (5), and {@code gramme.documents.only}, the beginning of the name of a comparison.
  */
 class DocumentMeasurement {
-    private static final int REQUESTS = Integer.getInteger("gramme.documents.requests", 10_000);
-    private static final int PAIRS = Integer.getInteger("gramme.documents.pairs", 10);
+    private static final int REQUESTS = Integer.getInteger("gramme.documents.requests", 2_000);
+    private static final int PAIRS = Integer.getInteger("gramme.documents.pairs", 5);
     private static final String ONLY = System.getProperty("gramme.documents.only", "");
 
     private static final int ELEMENTS = 1_000;

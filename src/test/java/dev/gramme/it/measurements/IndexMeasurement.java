@@ -25,13 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <pre>mvn -Dit.test=IndexMeasurement failsafe:integration-test</pre>
  *
- * <p>System properties: {@code gramme.index.requests}, the requests in each block (4,000), and {@code
- * gramme.index.values}, the number of values over which an index is built (a million; 0 for none).
+ * <p>System properties: {@code gramme.index.requests}, the requests in each block (2,000), and {@code
+ * gramme.index.values}, the number of values over which an index is built (30,000; 0 for none).
  */
 class IndexMeasurement {
-    private static final int REQUESTS = Integer.getInteger("gramme.index.requests", 4_000);
-    private static final int VALUES = Integer.getInteger("gramme.index.values", 1_000_000);
-    private static final int PAIRS = 11;
+    private static final int REQUESTS = Integer.getInteger("gramme.index.requests", 2_000);
+    private static final int VALUES = Integer.getInteger("gramme.index.values", 30_000);
+    private static final int PAIRS = 5;
     private static final int CITIES = 10_000;
     private static final int BATCH = 1_000;
     private static final String PLAIN = "{\"conflictPolicy\":\"last-write-wins\"}";
@@ -124,7 +124,7 @@ class IndexMeasurement {
 
     private static void awaitBuilt(TestCluster cluster, String bucket) {
         Awaitility.await()
-                .pollInterval(Duration.ofSeconds(5))
+                .pollInterval(Duration.ofSeconds(1))
                 .atMost(Duration.ofMinutes(28))
                 .until(() -> {
                     HttpResponse<String> answer = cluster.node(1).get("/v1/kv/" + bucket + "?index=city&equals=none");

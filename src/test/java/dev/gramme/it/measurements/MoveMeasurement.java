@@ -27,16 +27,15 @@ import org.junit.jupiter.api.io.TempDir;
  * <pre>mvn -Dit.test=MoveMeasurement failsafe:integration-test</pre>
  *
  * <p>The table compares the latencies during each change, from its commit until every node uses the new ring, with
- * those before it. The period before has the same processes, and is long enough for a checkpoint. The table is printed
- * and written to {@code target/figures/move.md}, with the latencies of each second beside it in {@code move.hlog}.
- * System properties:
+ * those before it. The period before has the same processes. The table is printed and written to {@code
+ * target/figures/move.md}, with the latencies of each second beside it in {@code move.hlog}. System properties:
  *
  * <ul>
- *   <li>{@code gramme.move.keys}: number of keys (60000)
+ *   <li>{@code gramme.move.keys}: number of keys (30000)
  *   <li>{@code gramme.move.valueBytes}: size of each value (1024)
  *   <li>{@code gramme.move.perSecond}: requests per second (200)
- *   <li>{@code gramme.move.seconds}: duration of the load; all changes must fit into it (480)
- *   <li>{@code gramme.move.secondsBefore}: duration of the period before each change (45)
+ *   <li>{@code gramme.move.seconds}: duration of the load; all changes must fit into it (170)
+ *   <li>{@code gramme.move.secondsBefore}: duration of the period before each change (15)
  *   <li>{@code gramme.move.flags}: flags of the nodes, separated by spaces
  *   <li>{@code gramme.move.java}: more flags of their JVMs, separated by spaces
  * </ul>
@@ -44,10 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The nodes' files are in {@code java.io.tmpdir}. Use a directory in memory ({@code /dev/shm}) to exclude the disk.
  */
 class MoveMeasurement {
-    private static final int KEYS = Integer.getInteger("gramme.move.keys", 60_000);
+    private static final int KEYS = Integer.getInteger("gramme.move.keys", 30_000);
     private static final int VALUE_BYTES = Integer.getInteger("gramme.move.valueBytes", 1_024);
     private static final int PER_SECOND = Integer.getInteger("gramme.move.perSecond", 200);
-    private static final int SECONDS = Integer.getInteger("gramme.move.seconds", 480);
+    private static final int SECONDS = Integer.getInteger("gramme.move.seconds", 170);
     private static final String FLAGS = System.getProperty("gramme.move.flags", "");
     private static final Program.Build BUILD = Program.deployed(System.getProperty("gramme.move.java", ""));
 
@@ -55,7 +54,7 @@ class MoveMeasurement {
     private static final int CONCURRENCY = 1_024;
 
     private static final int WARM_UP_SECONDS = 20;
-    private static final int SECONDS_BEFORE = Integer.getInteger("gramme.move.secondsBefore", 45);
+    private static final int SECONDS_BEFORE = Integer.getInteger("gramme.move.secondsBefore", 15);
     private static final int SECONDS_BETWEEN = 15;
 
     @TempDir

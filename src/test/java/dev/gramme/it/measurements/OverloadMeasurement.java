@@ -26,10 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
  * <pre>mvn -Dit.test=OverloadMeasurement failsafe:integration-test</pre>
  *
  * <p>The figures are printed and written to {@code target/figures}. System properties: {@code gramme.overload.seconds},
- * the time of the overload (30), and {@code gramme.overload.connections} (3,000).
+ * the time of the overload (20), and {@code gramme.overload.connections} (3,000).
  */
 class OverloadMeasurement {
-    private static final int SECONDS = Integer.getInteger("gramme.overload.seconds", 30);
+    private static final int SECONDS = Integer.getInteger("gramme.overload.seconds", 20);
     private static final int CONNECTIONS = Integer.getInteger("gramme.overload.connections", 3_000);
     private static final int KEYS = 20_000;
 

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.io.TempDir;
  * <pre>mvn -Dit.test=TransactionMeasurement failsafe:integration-test</pre>
  *
  * <p>The figures are printed and written to {@code target/figures/transactions.md}. System properties: {@code
- * gramme.transactions.requests}, the requests in each block (5,000), {@code gramme.transactions.pairs}, the number of
- * pairs (5), and {@code gramme.transactions.seconds}, the time of the competition (20).
+ * gramme.transactions.requests}, the requests in each block (3,000), {@code gramme.transactions.pairs}, the number of
+ * pairs (5), and {@code gramme.transactions.seconds}, the time of the competition (8).
  */
 class TransactionMeasurement {
-    private static final int REQUESTS = Integer.getInteger("gramme.transactions.requests", 5_000);
+    private static final int REQUESTS = Integer.getInteger("gramme.transactions.requests", 3_000);
     private static final int PAIRS = Integer.getInteger("gramme.transactions.pairs", 5);
-    private static final int SECONDS = Integer.getInteger("gramme.transactions.seconds", 20);
+    private static final int SECONDS = Integer.getInteger("gramme.transactions.seconds", 8);
     private static final int ACCOUNTS = 10_000;
     private static final int HOT_ACCOUNTS = 4;
     private static final int HOT_CLIENTS = 32;
@@ -62,7 +62,7 @@ class TransactionMeasurement {
                                             .statusCode()
                                     == 200));
             // Cold nodes miss deadlines under the full load.
-            System.out.print(compete(cluster, WARM_UP_CLIENTS, ACCOUNTS, 3 * SECONDS));
+            System.out.print(compete(cluster, WARM_UP_CLIENTS, ACCOUNTS, (Program.isNative() ? 1 : 8) * SECONDS));
             String writes = blocks.compare("strong write, plain write", i -> put("bank", i), i -> put("plain", i));
             String transactions = blocks.compare(
                     "transaction over two of " + ACCOUNTS + " accounts, strong write",
