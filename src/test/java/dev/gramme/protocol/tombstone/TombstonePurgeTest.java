@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -297,6 +298,21 @@ class TombstonePurgeTest {
         nodes.down(owners.get(1));
 
         assertEquals(List.of(), MiniCluster.texts(nodes.get(owners.get(0), KEY).versions()));
+    }
+
+    @Test
+    void a_write_may_be_based_on_a_read_through_an_owner_that_has_missed_the_purge() {
+        writeAndDelete();
+        nodes.pass(3 * AGE_MILLIS);
+        assertForgotten();
+        nodes.put(owners.get(0), KEY, CausalContext.EMPTY, "new");
+        NodeId wiped = owners.get(2);
+        nodes.disks.put(wiped, new MemoryDisk(9));
+        nodes.start(wiped);
+
+        GetOutcome.Read read = nodes.get(wiped, KEY);
+
+        assertThat(nodes.renew(owners.get(0), KEY, read, 60)).isInstanceOf(PutOutcome.Written.class);
     }
 
     @Test

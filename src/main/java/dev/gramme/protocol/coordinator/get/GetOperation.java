@@ -383,7 +383,7 @@ public final class GetOperation extends Operation {
                 attempts.fastest(),
                 replies,
                 merged,
-                attempts.oldestFence(fence),
+                attempts.resultFence(fence),
                 owners.isConfirmed());
         request.requester().answer(read, event);
     }

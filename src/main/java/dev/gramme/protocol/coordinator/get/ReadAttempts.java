@@ -241,6 +241,15 @@ final class ReadAttempts {
         return oldest;
     }
 
+    /**
+     * The fence of the result. No merged answer is older than the last known purge, so the result is not either, even
+     * if this node missed that purge and began the get under an older fence. Otherwise all nodes would refuse a write
+     * that is based on it.
+     */
+    PurgeFence resultFence(PurgeFence own) {
+        return oldestFence(PurgeFence.max(own, purgedFence));
+    }
+
     /** How long to wait for the silent replicas before another one is asked. */
     long patienceNanos(long nearNanos, Sites sites) {
         long patience = 0;
