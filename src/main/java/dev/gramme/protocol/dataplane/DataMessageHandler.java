@@ -9,6 +9,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.damage.CopyWitness;
+import dev.gramme.protocol.index.IndexCheckTrigger;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.message.BulkRequest;
 import dev.gramme.protocol.message.IndexRequest;
@@ -54,6 +55,7 @@ final class DataMessageHandler {
     private final AbsenceCheck absenceCheck;
     private final TombstonePurge purge;
     private final IndexUpkeep indexes;
+    private final IndexCheckTrigger indexCheckTrigger;
     private final Notices notices;
     private final PendingRequests pendingRequests;
 
@@ -70,6 +72,7 @@ final class DataMessageHandler {
             AbsenceCheck absenceCheck,
             TombstonePurge purge,
             IndexUpkeep indexes,
+            IndexCheckTrigger indexCheckTrigger,
             Notices notices,
             PendingRequests pendingRequests) {
         this.ringAccess = ringAccess;
@@ -84,6 +87,7 @@ final class DataMessageHandler {
         this.absenceCheck = absenceCheck;
         this.purge = purge;
         this.indexes = indexes;
+        this.indexCheckTrigger = indexCheckTrigger;
         this.notices = notices;
         this.pendingRequests = pendingRequests;
     }
@@ -150,7 +154,13 @@ final class DataMessageHandler {
                     coordinator.coordinatePut(from, put, context);
                 }
             }
-            case Message.ReplicaPut put -> peerRequests.answerPut(from, put, context);
+            case Message.ReplicaPut put -> {
+                // Index entries are never hinted by coordinators, so one that names its owner is from a former member.
+                if (put.hintFor() != null) {
+                    indexCheckTrigger.hintReceived(put.key(), context);
+                }
+                peerRequests.answerPut(from, put, context);
+            }
             case Message.ReplicaGet get -> peerRequests.answerGet(from, get, context);
             case VoteRequest vote -> acceptor.answer(from, vote, context);
             case Message.Requests several -> throw new IllegalArgumentException("not a single request: " + several);

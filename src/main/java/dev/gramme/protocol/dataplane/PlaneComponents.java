@@ -246,6 +246,7 @@ final class PlaneComponents {
                 absenceCheck,
                 purge,
                 indexes,
+                indexCheckTrigger,
                 notices,
                 requests);
         this.tasks = tasksInOrder();

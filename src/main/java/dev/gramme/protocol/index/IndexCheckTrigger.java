@@ -2,6 +2,7 @@ package dev.gramme.protocol.index;
 
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
@@ -18,14 +19,22 @@ import java.util.stream.IntStream;
  * <p>A check is due when this node has rebuilt its last partition, when a loss is accepted, and when a ring change ends
  * or is cancelled, because former owners drop their outboxes. A crash in the moment before the catalogue has the
  * request leaves the work to the routine check.
+ *
+ * <p>A check is also due when a former member has handed off entries, perhaps long after the ring change. They may
+ * belong to a state that the present owners of the value never had, and so never undo.
  */
 public final class IndexCheckTrigger {
+    /** A handoff brings many entries, so the request waits until none has come for this long. */
+    private static final int QUIET_MILLIS = 5_000;
+
     private final NodeId self;
     private final boolean watchesRing;
     private final IncompletePartitions incomplete;
     private final BooleanSupplier hasRecovered;
     private Topology topology;
     private boolean isDue;
+    private boolean hasHintedEntries;
+    private long quietNanos;
 
     /**
      * @param watchesRing true for one loop of the node
@@ -48,6 +57,13 @@ public final class IndexCheckTrigger {
         isDue = true;
     }
 
+    public void hintReceived(Key key, EventContext event) {
+        if (Entries.indexedBucketOf(key.bucket()) != null) {
+            hasHintedEntries = true;
+            quietNanos = event.nanosIn(QUIET_MILLIS);
+        }
+    }
+
     public void topologyChanged(Topology next) {
         isDue |= watchesRing && topology.target() != null && next.target() == null;
         topology = next;
@@ -56,6 +72,10 @@ public final class IndexCheckTrigger {
     public void tick(EventContext event) {
         // While any partition is incomplete, the loop that rebuilds the last one will ask.
         isDue |= hasRecovered.getAsBoolean() && isNodeComplete();
+        if (hasHintedEntries && event.nanos() - quietNanos >= 0) {
+            hasHintedEntries = false;
+            isDue = true;
+        }
         ClusterView view = event.cluster().view();
         if (!isDue || !view.serves(self)) {
             return;

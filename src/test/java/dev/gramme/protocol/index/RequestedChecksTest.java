@@ -16,6 +16,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.catalogue.StoredBuckets;
@@ -29,6 +30,7 @@ import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.IntactRequest;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.outbox.EntryState;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +89,26 @@ class RequestedChecksTest {
         three.settle();
         nodes.sleep(500);
         assertThat(requests()).isOne();
+    }
+
+    @Test
+    void entries_that_a_former_member_hands_off_request_one_check_after_the_last() {
+        for (int i = 0; i < 3; i++) {
+            deliverHint(entryWithoutValue());
+            nodes.sleep(3_000);
+        }
+        assertThat(requests()).isZero();
+
+        nodes.sleep(10_000);
+        assertThat(requests()).isOne();
+    }
+
+    @Test
+    void a_hint_of_a_value_requests_no_check() {
+        deliverHint(KEY);
+        nodes.sleep(10_000);
+
+        assertThat(requests()).isZero();
     }
 
     @Test
@@ -158,6 +180,11 @@ class RequestedChecksTest {
                 .keySet()
                 .iterator()
                 .next();
+    }
+
+    private void deliverHint(Key key) {
+        VersionSet state = new EntryState(createdTime, true, 0).toVersionSet();
+        nodes.deliver(three.id(2), node, new Message.ReplicaPut(1, key, state, node, PurgeFence.NONE));
     }
 
     private void plant(Key entry, NodeId owner) {
