@@ -1,10 +1,12 @@
 package dev.gramme.model.document;
 
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The recent and forgotten changes of one version of a document, for the simulator's checkers. */
 public record DocumentLog(CausalContext context, CausalContext forgotten, List<ReplacedWrite> recent) {
@@ -17,5 +19,16 @@ public record DocumentLog(CausalContext context, CausalContext forgotten, List<R
             }
         }
         return new DocumentLog(document.context(), document.changes().forgotten(), recent);
+    }
+
+    /** Selects the increments that a version counts in numbers whose sum in this context it has forgotten. */
+    public static Predicate<Dot> incrementsOfForgottenSums(Version version, CausalContext read) {
+        Document document = DocumentState.documentOf(version);
+        List<String> paths = document.tallies().stream()
+                .filter(tally -> !tally.remembersSumIn(read))
+                .map(Tally::path)
+                .toList();
+        return dot -> document.tallies().stream()
+                .anyMatch(tally -> paths.contains(tally.path()) && tally.keepsIn(document.context(), dot));
     }
 }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.RetryWindow;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,6 +107,25 @@ class LateSettlementTest {
         source.patch(json("{'increment':{'/n':100}}"));
         forgetAt(source);
         assertHealsTo("{'n':111,'z':0}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,110", "false,100"})
+    void a_recent_delete_keeps_the_increments_only_if_their_sum_is_forgotten(boolean isForgotten, int count) {
+        CausalContext seen = read(true);
+        source.patch(json("{'increment':{'/n':100}}"));
+        source.patch(json("{'set':{'/z':0}}"));
+        if (isForgotten) {
+            forgetAt(source);
+            assertThatThrownBy(() -> source.copy().delete(seen)).hasMessage(Document.OUTDATED);
+        }
+        Predicate<Dot> isExcused =
+                DocumentLog.incrementsOfForgottenSums(source.state.siblings().getFirst(), seen);
+        assertThat(isExcused.test(new Dot(2, 3))).isEqualTo(isForgotten);
+
+        // The writer has the first increment, and so removes that one in any case.
+        writer.delete(seen);
+        assertHealsTo("{'n':" + count + ",'z':0}");
     }
 
     @Test

@@ -20,6 +20,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,6 +156,49 @@ public final class Forgetting {
                                             && !birth.received()
                                                     .covers(copy.birth.version().dot()));
                 });
+    }
+
+    /**
+     * Returns what these increments add up to in each version that had forgotten the sum that a delete's client had
+     * read, before the delete arrived. It leaves out increments that the version no longer counts, and those that a
+     * node had when it applied the delete.
+     */
+    public LongStream sumsForgottenBefore(DocumentChange delete, List<DocumentChange> increments, long untilNanos) {
+        Key key = delete.write().key();
+        KeyMemory memory = memories.getOrDefault(key, new KeyMemory());
+        List<Copy> deletes = copiesOf(key, delete.write().name()).stream()
+                .filter(copy -> copy.birth.atNanos() <= untilNanos)
+                .toList();
+        if (deletes.isEmpty()) {
+            return LongStream.empty();
+        }
+        Map<Dot, DocumentChange> byDot = new HashMap<>();
+        for (DocumentChange increment : increments) {
+            for (Copy copy : copiesOf(key, increment.write().name())) {
+                if (deletes.stream()
+                        .noneMatch(each -> each.birth
+                                .received()
+                                .covers(copy.birth.version().dot()))) {
+                    byDot.put(copy.dot, increment);
+                }
+            }
+        }
+        return memory.births().stream()
+                .filter(birth -> birth.atNanos() <= untilNanos)
+                .filter(birth -> deletes.stream()
+                        .map(Copy::dot)
+                        .noneMatch(memory.logOf(birth).context()::covers))
+                .mapToLong(birth -> {
+                    Predicate<Dot> isKept = DocumentLog.incrementsOfForgottenSums(
+                            birth.version(), delete.write().seen().context());
+                    return byDot.keySet().stream()
+                            .filter(isKept)
+                            .map(byDot::get)
+                            .distinct()
+                            .mapToLong(DocumentChange::amount)
+                            .sum();
+                })
+                .filter(sum -> sum > 0);
     }
 
     /** Returns how many nodes have applied a change of a document. */

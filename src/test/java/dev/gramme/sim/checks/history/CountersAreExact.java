@@ -8,6 +8,7 @@ import dev.gramme.sim.history.Forgetting;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +23,8 @@ import java.util.stream.LongStream;
  * Documents#recordPartlyKnown}).
  *
  * <p>The count may be off by the amounts of {@link RepeatedChanges}. It may also keep an increment whose removal was
- * forgotten before the increment arrived, and nothing else.
+ * forgotten before the increment arrived, or all that an uninformed delete had read, if that sum was forgotten before
+ * the delete arrived. Nothing else is excused.
  */
 public final class CountersAreExact implements Checker {
     @Override
@@ -40,14 +42,44 @@ public final class CountersAreExact implements Checker {
                     .mapToLong(number -> history.documents().change(number).amount())
                     .sum();
             if (shown.content().count() != expected
-                    && !excusedErrors(shown.read(), history)
-                            .contains(shown.content().count() - expected)) {
+                    && !isExcused(shown.content().count() - expected, shown, history)) {
                 found.add(shown.read().describe() + " has the count "
                         + shown.content().count() + ", but its changes "
                         + shown.content().changes() + " have added " + expected);
             }
         }
         return found;
+    }
+
+    private boolean isExcused(long error, Documents.Shown shown, History history) {
+        Set<Long> errors = excusedErrors(shown.read(), history);
+        if (errors.contains(error)) {
+            return true;
+        }
+        boolean isSumKept = history.documents().changesOf(shown.read().key()).stream()
+                .filter(change -> change.kind() == DocumentChange.Kind.DELETE)
+                .filter(history.documents()::isPartlyKnown)
+                .flatMapToLong(delete -> forgottenSums(delete, shown, history))
+                .anyMatch(sum -> errors.contains(error - sum));
+        if (isSumKept) {
+            history.tally().excused(getClass(), Excuse.MEMORY_EXCEEDED);
+        }
+        return isSumKept;
+    }
+
+    /** Takes only the increments whose names are gone, so that none may count twice. */
+    private static LongStream forgottenSums(DocumentChange delete, Documents.Shown shown, History history) {
+        BitSet named = shown.content().changes();
+        List<DocumentChange> removed = history
+                .documents()
+                .changesOf(shown.read().key())
+                .stream()
+                .filter(change -> change.amount() > 0 && delete.hasSeen(change))
+                .filter(change -> !named.get(change.write().number()))
+                .toList();
+        return history.ledger()
+                .forgetting()
+                .sumsForgottenBefore(delete, removed, shown.read().answeredNanos());
     }
 
     private Set<Long> excusedErrors(Read read, History history) {
