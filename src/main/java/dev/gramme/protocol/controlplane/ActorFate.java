@@ -8,7 +8,7 @@ public enum ActorFate {
     RESUME,
     /** The node has no other members. It skips every counter that a forgotten run could have used. */
     SKIP_AHEAD,
-    /** All witnesses have restarted, so their disks may have gone back together with this one. */
+    /** Each witness has forgotten this node, or has restarted and may have gone back together with this disk. */
     RENEW;
 
     /**

@@ -241,7 +241,8 @@ public final class ControlCluster {
         before.dead = true;
         AccessKeyTable keys = before.savedKeys;
         StoredAccessKeys stored = new StoredAccessKeys(keys, !keys.isOpen(), before.plane.mayLackKeys());
-        return startAt(number, before.address, Setup.USUAL, stored, before.savedTopology);
+        Setup setup = number > size ? Setup.UNLISTED : Setup.USUAL;
+        return startAt(number, before.address, setup, stored, before.savedTopology);
     }
 
     /** Starts a member with an empty disk, and these keys from its configuration. */

@@ -1,6 +1,7 @@
 package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.DiskMark;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
@@ -61,9 +62,18 @@ public final class RollbacksAreNoticed extends LiveChecker {
         if (message instanceof Message.ReplicaGet get && get.ring() != 0 && awaitsVerdict(to)) {
             strictReads.add(new Request(from, to, get.id()));
         }
+        if (message instanceof Message.DiskMarks marks && awaitsVerdict(to) && hasForgottenJoiner(from, to, marks)) {
+            unnoticed.put(to, Witnesses.UNCERTAIN);
+        }
         if (awaitsVerdict(from) && reliesOnDisk(from, to, message)) {
             addFinding(from + " sends " + message + " before it has noticed the rollback of its disk");
         }
+    }
+
+    /** A member drops the mark of a node whose join is superseded, and is no witness when that node joins again. */
+    private boolean hasForgottenJoiner(NodeId from, NodeId to, Message.DiskMarks marks) {
+        Set<NodeId> members = cluster.rings().settled().members().keySet();
+        return marks.remembered().equals(DiskMark.NONE) && members.contains(from) && !members.contains(to);
     }
 
     private boolean reliesOnDisk(NodeId from, NodeId to, Message message) {

@@ -14,10 +14,16 @@ final class MarkWitness {
     /** Its last message to this process. */
     private Message.@Nullable DiskMarks heard;
 
+    /** Whether its first message had a mark of this node. A member forgets a node that drops out of the ring. */
+    private boolean knewEarlierRun;
+
     private @Nullable DiskMark sent;
     private long sentNanos;
 
     void heard(Message.DiskMarks marks) {
+        if (heard == null) {
+            knewEarlierRun = !marks.remembered().equals(DiskMark.NONE);
+        }
         heard = marks;
     }
 
@@ -34,9 +40,9 @@ final class MarkWitness {
         return heard != null && heard.isSaved() && heard.remembered().bootId() == bootId;
     }
 
-    /** Whether the process that has answered is the one that made the mark. */
-    boolean isStillInRunOf(DiskMark mark) {
-        return heard != null && heard.bootId() == mark.bootId();
+    /** Whether the process that has answered is the one that made the mark, and has not forgotten this node. */
+    boolean hasWatchedSince(DiskMark mark) {
+        return heard != null && knewEarlierRun && heard.bootId() == mark.bootId();
     }
 
     /** The mark to tell it. A new mark replaces its evidence, so the disk must account for that first. */

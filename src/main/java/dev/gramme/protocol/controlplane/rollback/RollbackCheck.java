@@ -221,7 +221,7 @@ public final class RollbackCheck {
             return ActorFate.SKIP_AHEAD;
         }
         boolean hasOneKeptRunning = witnesses.entrySet().stream()
-                .anyMatch(witness -> witness.getValue().isStillInRunOf(marksAtStart.of(witness.getKey())));
+                .anyMatch(witness -> witness.getValue().hasWatchedSince(marksAtStart.of(witness.getKey())));
         return hasOneKeptRunning ? ActorFate.RESUME : ActorFate.RENEW;
     }
 

@@ -37,6 +37,9 @@
  * <p>A witness that has restarted may be on a snapshot itself. So the old actor is resumed only if a witness has kept
  * running since this disk last saw it; otherwise it is renewed. A node that stops before the verdict renews it too,
  * because its next run would find such a witness. A node without other members advances its counter by the clock.
+ *
+ * <p>The members forget the marks of a node that drops out of the ring, as when its join is superseded. Its rollback
+ * then goes unnoticed. It receives its partitions anew if it joins again, but it must not resume its actor.
  */
 @NullMarked
 package dev.gramme.protocol.controlplane.rollback;

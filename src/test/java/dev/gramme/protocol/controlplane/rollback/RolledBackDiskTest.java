@@ -8,7 +8,12 @@ import dev.gramme.protocol.controlplane.ControlCluster;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -116,6 +121,43 @@ class RolledBackDiskTest {
         cluster.run(4_000);
 
         assertThat(cluster.at(1).effects).containsOnlyOnce(new ControlEffect.SettleActor(fate));
+    }
+
+    @Test
+    void a_node_whose_join_was_cancelled_does_not_resume_the_actor_of_its_snapshot() {
+        NodeId joining = ControlCluster.node(6);
+        cluster.start(6, ControlCluster.Setup.UNLISTED)
+                .handle(new ControlEvent.SeedsResolved(List.of(ControlCluster.address(1))));
+        cluster.run(2_000);
+        join(joining);
+        SavedMarks early = Objects.requireNonNull(cluster.marksOnDisk.get(joining));
+        cluster.at(6).handle(new ControlEvent.LogAdvanced());
+        cluster.run(2_000);
+        cluster.kill(6);
+        ask(new ClusterCommand.Cancel());
+        cluster.run(2_000);
+
+        cluster.marksOnDisk.put(joining, early);
+        Process restored = cluster.restart(6);
+        cluster.run(3_000);
+        join(joining);
+
+        assertThat(restored.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorFate.RENEW));
+    }
+
+    private void join(NodeId node) {
+        ask(new ClusterCommand.Stage(StagedChange.Kind.JOIN, node, 0, null));
+        RingPlan plan = Objects.requireNonNull(ask(new ClusterCommand.Plan()).plan());
+        ask(new ClusterCommand.Commit(plan.id()));
+        cluster.run(2_000);
+    }
+
+    private ClusterCommandOutcome ask(ClusterCommand command) {
+        cluster.at(1).handle(new ControlEvent.Administer(0, command));
+        cluster.run(100);
+        ClusterCommandOutcome outcome = Objects.requireNonNull(cluster.at(1).answer());
+        assertThat(outcome.refusal()).isEmpty();
+        return outcome;
     }
 
     @Test
