@@ -94,7 +94,7 @@ public final class ClockWatch {
         if (askedNanos.containsKey(from) && tripNanos <= machine.nanos() - checkBeganNanos) {
             Reading reading = Reading.of(reply, isPrompt, time.at(machine));
             readings.putIfAbsent(from, reading);
-            isContradicted |= !isPolling && known.isNews(from, reading, Reading.own(time, machine));
+            isContradicted |= !isPolling && known.isNews(from, reading, Reading.own(time, machine), hasTimeMoved());
         }
     }
 
@@ -176,9 +176,11 @@ public final class ClockWatch {
 
     /** Delayed answers prove only a part of a clock's error, so polls are repeated as long as they move the time. */
     private boolean isPartlyCorrected() {
-        return !isPrecise
-                && time.offset() != time.clockOffset()
-                && Math.abs(time.offset() - offsetBeforePoll) > ClusterTime.RETURN_MILLIS;
+        return !isPrecise && time.offset() != time.clockOffset() && hasTimeMoved();
+    }
+
+    private boolean hasTimeMoved() {
+        return Math.abs(time.offset() - offsetBeforePoll) > ClusterTime.RETURN_MILLIS;
     }
 
     private void beginCheck(Now machine) {

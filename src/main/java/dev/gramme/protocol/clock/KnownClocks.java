@@ -50,8 +50,13 @@ final class KnownClocks {
         return polled.containsKey(member);
     }
 
-    /** Whether the reading suggests that a poll would change this node's time, although the last one did not. */
-    boolean isNews(NodeId member, Reading reading, Reading own) {
+    /**
+     * Whether the reading suggests that a poll would change this node's time, although the last one did not.
+     *
+     * @param hasTimeMoved whether the last poll moved this node's time. The members were then about to move theirs, so
+     *     one that shows the same time as in that poll may have moved back.
+     */
+    boolean isNews(NodeId member, Reading reading, Reading own, boolean hasTimeMoved) {
         Reading last = polled.get(member);
         if (own.time() != own.clock()
                 && reading.vouchesFor(own.clock())
@@ -65,7 +70,7 @@ final class KnownClocks {
             return true;
         }
         // A member that has corrected its time may have seen clocks that this node has not.
-        return timesDiffer(reading, own) && (last == null || timesDiffer(reading, last));
+        return timesDiffer(reading, own) && (last == null || hasTimeMoved || timesDiffer(reading, last));
     }
 
     private static boolean timesDiffer(Reading one, Reading other) {

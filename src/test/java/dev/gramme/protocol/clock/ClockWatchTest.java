@@ -181,6 +181,21 @@ class ClockWatchTest {
         assertThat(first.error()).isBetween(-1L, 1L);
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {900, 9_000})
+    void a_median_that_moves_back_is_followed_at_the_next_check(long error) {
+        Machine first = start(error, -DAY, 0, DAY, -DAY);
+        machines.get(1).clockError = DAY;
+        first.restart();
+        first.advance();
+        deliverUntil(elapsedMillis);
+        assertThat(first.error()).isEqualTo(error);
+
+        machines.get(1).clockError = -DAY;
+        run(2);
+        assertThat(first.error()).isBetween(-1L, 1L);
+    }
+
     @Test
     void a_member_that_returns_decides_between_two_clocks_at_the_next_check() {
         Machine first = start(-1_000, 0, 0, 0);
