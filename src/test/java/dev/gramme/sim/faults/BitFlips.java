@@ -37,6 +37,8 @@ final class BitFlips {
                     flipped(record.getValue(), dice.pick(record.getValue().values()), dice);
             node.disk().corruptStates().add(node.cluster().partitionOf(key), key, read);
         }
+        // A read may fail on such a record and get its file quarantined before the checker's next poll.
+        node.cluster().reachableQuorums().observe();
     }
 
     /**
