@@ -69,7 +69,7 @@ public final class Recoveries {
     }
 
     /** Whether the other members must have confirmed the node's ring, disk and clock by now. */
-    boolean mustBeConfirmed(NodeId node) {
+    public boolean mustBeConfirmed(NodeId node) {
         return isCalmFor(node)
                 && reachesMajority(node)
                 && cluster.rings().settled().members().size() > 1;

@@ -1,10 +1,12 @@
 package dev.gramme.sim.checks;
 
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Now;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
@@ -12,9 +14,12 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Write;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a request with a local quorum, or with the bucket's sloppy one, succeeds sooner than a message could
@@ -56,6 +61,39 @@ public final class SitesWaitForNoOther extends LiveChecker {
                 }
             }
         };
+    }
+
+    /** Like {@link #watch}, for an attempt at a write. A refusal that is due must come as promptly as a success. */
+    public Consumer<@Nullable PutOutcome> watchWrite(NodeProcess asked, Write write, RequestOptions options) {
+        Consumer<Boolean> ended = watch(asked, write.key(), options);
+        boolean mayLackTime =
+                Bucket.hasDocuments(write.key()) && write.ttlSeconds() > 0 && awaitsTime(asked, write.key());
+        return outcome -> ended.accept(outcome instanceof PutOutcome.Written
+                || (outcome instanceof PutOutcome.Failed refused
+                        && (refused.failure().isSameEverywhere() || (mayLackTime && isForUnconfirmedTime(refused)))));
+    }
+
+    /** The asked node puts the owner's name into a refusal that it passes on. */
+    private boolean isForUnconfirmedTime(PutOutcome.Failed refused) {
+        return cluster.nodes().stream()
+                .anyMatch(node -> refused.detail()
+                        .replace(node.id() + "'s", "this node's")
+                        .equals(Now.NOT_CONFIRMED));
+    }
+
+    /**
+     * Whether none of the site's owners has a confirmed time or must have one yet, as after a restart during a cut.
+     * They then refuse to patch a document that seems to have expired, because that would remove its content.
+     */
+    private boolean awaitsTime(NodeProcess asked, Key key) {
+        if (!cluster.sites().areApart()
+                || !isSiteAble(asked, key, cluster.timeline().nowNanos())) {
+            return false;
+        }
+        List<NodeId> owners = asked.topology().settled().owners(cluster.partitionOf(key));
+        Recoveries recoveries = new Recoveries(cluster);
+        return cluster.sites().near(asked.node(), owners).stream()
+                .allMatch(owner -> !cluster.node(owner).now().isConfirmed() && !recoveries.mustBeConfirmed(owner));
     }
 
     /** Whether all of the site's owners, at least two, have worked for a while, with complete copies and one ring. */

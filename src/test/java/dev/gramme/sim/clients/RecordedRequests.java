@@ -91,13 +91,11 @@ final class RecordedRequests {
         NodeId asked = process.node();
         int w = cluster.quorums().ofWrite(options);
         cluster.sites().recordStart(asked, options);
-        Consumer<Boolean> inSite = cluster.siteLatency().watch(process, write.key(), options);
+        Consumer<@Nullable PutOutcome> inSite = cluster.siteLatency().watchWrite(process, write, options);
         long invoked = timeline.nowNanos();
         long ahead = cluster.node(asked).clock().aheadMillis();
         new ReplyOrTimeout<PutOutcome>(timeline, timeoutNanos(options), outcome -> {
-                    inSite.accept(outcome instanceof PutOutcome.Written
-                            || (outcome instanceof PutOutcome.Failed refused
-                                    && refused.failure().isSameEverywhere()));
+                    inSite.accept(outcome);
                     write.addAttempt(new Write.Attempt(
                             asked, w, options.strict(), invoked, timeline.nowNanos(), ahead, outcome));
                     then.accept(outcome);
