@@ -81,10 +81,35 @@ final class UninformedWrite {
         Document rest = new UninformedWrite(others, write, repeated).carriedOutAgain();
         return Document.of(
                 document.context(),
-                Stream.concat(rest.parts().stream(), numbers.parts().stream()).toList(),
+                Stream.concat(rest.parts().stream(), withRemovalsPassedOn(numbers))
+                        .toList(),
                 Stream.concat(rest.tallies().stream(), numbers.tallies().stream())
                         .toList(),
                 document.changes());
+    }
+
+    /**
+     * Passes the removals of the write's numbers on to the values that its client had read. Edited or not, a number
+     * stood for these values, which must not reappear in its place.
+     */
+    private Stream<Part> withRemovalsPassedOn(Document numbers) {
+        ReadDocument read = numbers.readBy(write.read());
+        ByPath<Part> parts = ByPath.ofParts(numbers.parts());
+        for (Part own : numbers.parts()) {
+            for (Removal removal : own.removals()) {
+                if (own.written().equals(stamp) && !repeated.isSameChange(removal.by(), stamp)) {
+                    passOn(removal, own, parts, read);
+                }
+            }
+        }
+        return parts.toList().stream();
+    }
+
+    private void passOn(Removal removal, Part own, ByPath<Part> parts, ReadDocument read) {
+        parts.at(own.leaf().path())
+                .replaceAll(part -> isSame(part.leaf(), own.leaf()) && read.contains(part)
+                        ? part.with(new Removal(removal.by(), stamp.dot()))
+                        : part);
     }
 
     private Document only(Predicate<String> partsAt, Predicate<String> talliesAt) {
@@ -196,10 +221,7 @@ final class UninformedWrite {
             Part withdrawn = unchanged.removedBy(stamp);
             for (Removal removal : unchanged.removals()) {
                 if (!repeated.isSameChange(removal.by(), stamp)) {
-                    parts.at(path)
-                            .replaceAll(part -> isSame(part.leaf(), unchanged.leaf()) && read.contains(part)
-                                    ? part.with(new Removal(removal.by(), stamp.dot()))
-                                    : part);
+                    passOn(removal, unchanged, parts, read);
                     withdrawn = resetOriginals(withdrawn, removal.by(), tallies.at(path), read.seen());
                 }
             }

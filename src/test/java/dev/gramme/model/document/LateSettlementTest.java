@@ -101,6 +101,25 @@ class LateSettlementTest {
         assertHealsTo("{'n':100,'z':0}");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_number_that_two_puts_have_rewritten_can_be_removed_although_its_sum_is_forgotten(boolean isDeleted) {
+        CausalContext seen = read(false);
+        source.patch(json("{'increment':{'/n':100}}"));
+        time.wallMillis += RetryWindow.DAY_MILLIS;
+        writer.put(json("{'e':2,'n':11}"), seen);
+        source.put(json("{'e':3,'n':11}"), writer.context());
+        if (isDeleted) {
+            source.delete(source.context());
+        } else {
+            source.patch(json("{'remove':['/e','/n']}"));
+        }
+        // The source forgets the increments, but neither put.
+        time.wallMillis += RecentChanges.HOUR_MILLIS;
+        source.patch(json("{'set':{'/z':0}}"));
+        assertHealsTo("{'z':0}");
+    }
+
     @Test
     void a_delete_removes_the_other_fields_if_the_sum_that_its_client_has_read_is_forgotten() {
         writer.delete(read(false));
