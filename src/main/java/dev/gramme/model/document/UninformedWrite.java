@@ -90,14 +90,18 @@ final class UninformedWrite {
 
     /**
      * Passes the removals of the write's numbers on to the values that its client had read. Edited or not, a number
-     * stood for these values, which must not reappear in its place.
+     * stood for these values, which must not reappear in its place. Another uninformed write may only have rewritten
+     * the number, so its removals don't count.
      */
     private Stream<Part> withRemovalsPassedOn(Document numbers) {
         ReadDocument read = numbers.readBy(write.read());
         ByPath<Part> parts = ByPath.ofParts(numbers.parts());
+        Set<Dot> uninformed = document.changes().uninformed();
         for (Part own : numbers.parts()) {
             for (Removal removal : own.removals()) {
-                if (own.written().equals(stamp) && !repeated.isSameChange(removal.by(), stamp)) {
+                if (own.written().equals(stamp)
+                        && !repeated.isSameChange(removal.by(), stamp)
+                        && !uninformed.contains(removal.by().dot())) {
                     passOn(removal, own, parts, read);
                 }
             }

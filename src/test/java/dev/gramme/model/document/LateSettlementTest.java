@@ -121,6 +121,26 @@ class LateSettlementTest {
     }
 
     @Test
+    void a_number_that_two_uninformed_puts_have_rewritten_keeps_its_value_when_its_sum_is_forgotten() {
+        source.put(json("{'e':1,'n':5}"), CausalContext.EMPTY);
+        source.patch(json("{'increment':{'/n':6}}"));
+        CausalContext first = source.context();
+        source.patch(json("{'set':{'/x':0}}"));
+        CausalContext second = source.context();
+        source.patch(json("{'increment':{'/n':100}}"));
+        time.wallMillis += RetryWindow.DAY_MILLIS * 3 / 4;
+        writer.put(json("{'e':2,'n':11}"), first);
+        writer.put(json("{'e':3,'n':11,'x':0}"), second.join(writer.context()));
+        source.receive(writer);
+        source.patch(json("{'set':{'/z':0}}"));
+        writer.patch(json("{'set':{'/z':0}}"));
+        // The source has settled both puts, and now forgets the sum.
+        time.wallMillis += RetryWindow.DAY_MILLIS / 2;
+        source.patch(json("{'set':{'/z':0}}"));
+        assertHealsTo("{'e':3,'n':111,'x':0,'z':0}");
+    }
+
+    @Test
     void a_delete_removes_the_other_fields_if_the_sum_that_its_client_has_read_is_forgotten() {
         writer.delete(read(false));
         source.patch(json("{'increment':{'/n':100}}"));
