@@ -156,10 +156,9 @@ final class DataMessageHandler {
             }
             case Message.ReplicaPut put -> {
                 // Index entries are never hinted by coordinators, so one that names its owner is from a former member.
-                if (put.hintFor() != null) {
+                if (peerRequests.answerPut(from, put, context) && put.hintFor() != null) {
                     indexCheckTrigger.hintReceived(put.key(), context);
                 }
-                peerRequests.answerPut(from, put, context);
             }
             case Message.ReplicaGet get -> peerRequests.answerGet(from, get, context);
             case VoteRequest vote -> acceptor.answer(from, vote, context);

@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
  * request leaves the work to the routine check.
  *
  * <p>A check is also due when a former member has handed off entries, perhaps long after the ring change. They may
- * belong to a state that the present owners of the value never had, and so never undo.
+ * belong to a state that the present owners of the value never had, and so never undo. A restart before the handoff has
+ * fallen quiet leaves this check to the routine one too.
  */
 public final class IndexCheckTrigger {
     /** A handoff brings many entries, so the request waits until none has come for this long. */

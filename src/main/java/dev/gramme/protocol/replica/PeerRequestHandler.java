@@ -95,7 +95,8 @@ public final class PeerRequestHandler {
         return new Message.ReplicaGetReply(id, status, false, false, VersionSet.EMPTY);
     }
 
-    public void answerPut(NodeId from, Message.ReplicaPut message, EventContext event) {
+    /** Returns whether the state was merged, and not refused. */
+    public boolean answerPut(NodeId from, Message.ReplicaPut message, EventContext event) {
         Effects out = event.out();
         out.count(MetricEvent.REPLICA_WRITE);
         try {
@@ -103,13 +104,14 @@ public final class PeerRequestHandler {
             if (state == null) {
                 out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.LACKS_BASE));
             } else if (replica.hasRoomFor(message.key(), state, event.cluster())) {
-                storeOrRefuse(from, message, state, event);
+                return storeOrRefuse(from, message, state, event);
             } else {
                 out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_FULL));
             }
         } catch (StoreBrokenException e) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_BROKEN));
         }
+        return false;
     }
 
     /** Returns the sender's state; null if it has sent a delta whose base this node lacks. */
@@ -123,7 +125,7 @@ public final class PeerRequestHandler {
                 : null;
     }
 
-    private void storeOrRefuse(NodeId from, Message.ReplicaPut message, VersionSet state, EventContext event) {
+    private boolean storeOrRefuse(NodeId from, Message.ReplicaPut message, VersionSet state, EventContext event) {
         ClusterState clusterState = event.cluster();
         Effects out = event.out();
         int partition = clusterState.partitionOf(message.key());
@@ -135,7 +137,7 @@ public final class PeerRequestHandler {
         if (isOfOlderRing || (isAskedAsOwner && !clusterState.owns(self, partition))) {
             out.count(MetricEvent.REQUEST_NOT_OWNER);
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.NOT_OWNER));
-            return;
+            return false;
         }
         clusterState.purgeFences().observe(partition, message.fence(), /* purgedFence= */ PurgeFence.NONE);
         if (isOutdated(partition, hintFor, message.fence(), clusterState.purgeFences())) {
@@ -145,7 +147,7 @@ public final class PeerRequestHandler {
                     from,
                     new Message.Outdated(
                             message.id(), partition, purgeFences.fence(partition), purgeFences.purgedFence(partition)));
-            return;
+            return false;
         }
         if (!isAskedAsOwner) {
             replica.hints().recordFence(partition, message.key(), message.fence(), clusterState.purgeFences());
@@ -157,6 +159,7 @@ public final class PeerRequestHandler {
         } else {
             out.await(writeId, new WaitingCoordinator(from, message.id()));
         }
+        return true;
     }
 
     /**

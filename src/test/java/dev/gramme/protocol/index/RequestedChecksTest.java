@@ -104,6 +104,15 @@ class RequestedChecksTest {
     }
 
     @Test
+    void an_entry_that_a_full_owner_refuses_requests_no_check() {
+        nodes.disks.get(node).writable = false;
+        deliverHint(entryWithoutValue());
+        nodes.sleep(10_000);
+
+        assertThat(requests()).isZero();
+    }
+
+    @Test
     void a_hint_of_a_value_requests_no_check() {
         deliverHint(KEY);
         nodes.sleep(10_000);
