@@ -73,7 +73,10 @@ public final class RollbacksAreNoticed extends LiveChecker {
     /** A member drops the mark of a node whose join is superseded, and is no witness when that node joins again. */
     private boolean hasForgottenJoiner(NodeId from, NodeId to, Message.DiskMarks marks) {
         Set<NodeId> members = cluster.rings().settled().members().keySet();
-        return marks.remembered().equals(DiskMark.NONE) && members.contains(from) && !members.contains(to);
+        return marks.remembered().equals(DiskMark.NONE)
+                && members.contains(from)
+                && !members.contains(to)
+                && !to.equals(cluster.rings().settled().evicted());
     }
 
     private boolean reliesOnDisk(NodeId from, NodeId to, Message message) {
