@@ -1,22 +1,24 @@
 #!/usr/bin/env bash
 # Records the fixtures of the version below from a built checkout of it, and names that checkout's commit as the release
-# in docs/operate/upgrade.md:
+# in docs/operate/upgrade.md. It also removes "not released yet" from CHANGELOG.md.
 #
 #   git worktree add --detach ../released COMMIT && ../released/gramme --version     # builds it
 #   src/test/resources/released/make.sh ../released
 #
 # If the checkout also has a native executable, the nodes and commands use it, which is much faster. The script needs
-# the ports 24801 to 24814 of loopback, curl 7.75 or later, npm, Python with hatchling, zip and unzip.
+# the ports 24801 to 24814 of loopback, curl 7.75 or later, npm, zip, unzip, and Python with hatchling (set PYTHON
+# to choose the interpreter).
 #
 # Fixtures before 0.6.0 are named after the commit of their release. Each is from this script as of the next release,
 # except that those of 8d6e875 are from commit 85476ebd, and those of 3c9524ec from commit 71917146.
 set -Eeu -o pipefail
 unset CDPATH
 
-version=0.7.0
+version=0.8.0
 released=$(cd "$1" && pwd)
 fixtures=$(cd "$(dirname "$0")" && pwd)/$version
-upgrade_page=$(cd "$(dirname "$0")/../../../.." && pwd)/docs/operate/upgrade.md
+root=$(cd "$(dirname "$0")/../../../.." && pwd)
+upgrade_page=$root/docs/operate/upgrade.md
 commit=$(git -C "$released" rev-parse --short=8 HEAD)
 work=$(mktemp -d)
 out=$work/fixtures
@@ -61,6 +63,7 @@ trap stop_all EXIT
 
 members=n1=127.0.0.1:24811/east,n2=127.0.0.1:24812/west,n3=127.0.0.1:24813/north
 peers=(-- "--members $members" "--members $members" "--members $members" "--seeds 127.0.0.1:24811 --zone east")
+sites=(--zone-round-trip 20ms)
 url() { echo "http://127.0.0.1:2480$1"; }
 
 # start NUMBER FLAGS...
@@ -69,7 +72,7 @@ start() {
   shift
   # shellcheck disable=SC2086
   "${program[@]}" server --node-id "n$n" --cluster released --partitions 8 --replicas 3 --loops 1 --data "$work/n$n" \
-    --dynamodb --zone-round-trip 20ms --http "127.0.0.1:2480$n" --bridge "127.0.0.1:2481$n" ${peers[$n]} "$@" \
+    --dynamodb "${sites[@]}" --http "127.0.0.1:2480$n" --bridge "127.0.0.1:2481$n" ${peers[$n]} "$@" \
     >>"$work/n$n.out" 2>&1 &
   pid[$n]=$!
 }
@@ -323,6 +326,8 @@ bucket 1 bank '{"consistency":"strong"}'
 bucket 2 ledger '{"consistency":"strong","changes":"history","shards":4}'
 bucket 3 posts '{"conflictPolicy":"merge","changes":"keys","indexes":{"tag":["/tags/~*"]}}'
 bucket 1 nearby '{"quorum":"local"}'
+bucket 1 strict '{"quorum":"strict"}'
+for quorum in strict sloppy; do bucket 1 relaxed '{"quorum":"'$quorum'","w":3}'; done
 bucket 1 queues '{"records":true,"conflictPolicy":"last-write-wins"}'
 bucket 1 ended '{"changes":"keys","w":3}'
 table stock false '"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"},'
@@ -359,6 +364,8 @@ for i in 1 2 3 4; do put 1 "sessions/future-stub-$i" "$(many 'not expired ' 50)"
 # This item is so large that its index entry gets a projection.
 dynamodb 1 PutItem '{"TableName":"articles",
   "Item":{"id":{"S":"a"},"nr":{"N":"1"},"city":{"S":"Rome"},"text":{"S":"'"$(many 'long ' 500)"'"}}}'
+# The first node owns this document, which is so large that later changes are logged as deltas.
+patch 1 'counters/large?w=3' '{"set":{"/text":"'"$(many 'large ' 1000)"'"}}'
 # The first node owns this key. Its run records so many tombstones as a stretch.
 await queue mail put 301 ',"text":"job"'
 await queue mail delete 300
@@ -409,6 +416,7 @@ for i in $(seq 32); do put 1 "orders/pending-$i/2026-02-01" '{"city":"City '$i'"
 send -o /dev/null -X DELETE "$(url 1)/v1/kv/plain?prefix=late"
 await shows 1 /v1/deletes/plain waitingFor
 for i in $(seq 16); do offer 1 "ledger/unpublished-$i" '{"sum":1}'; done
+for n in 1 2; do patch $n counters/large '{"increment":{"/visits":1}}'; done
 crash 1
 keep killed "$work/n1" "${directory_listing[@]}"
 # The crash may leave no lock behind. The node may own no item of a table, whose bucket has a new name each time.
@@ -433,6 +441,24 @@ rm "${files[0]}"
 "${java[@]}" -cp "$classes" "${directory_listing[0]}" "$work/copy" n1 >/dev/null
 keep damaged "$work/copy" "${directory_listing[@]}"
 
+# A new cluster evicts a member. It has no sites, because a site's only owner of a key can't be evicted.
+rm -r "$work"/n[1-4]
+sites=()
+for n in 1 2 3 4; do
+  peers[n]="--members $members,n4=127.0.0.1:24814/east"
+  start $n
+done
+for n in 1 2 3 4; do ready $n; done
+bucket 1 strict '{"quorum":"strict"}'
+await metric gramme_partitions_lacking -eq 0 1 2 3 4
+crash 4
+await gramme cluster evict n4 --url "$(url 1)" # refused until the node counts as down
+await gramme cluster commit --yes --watch --url "$(url 1)"
+await metric gramme_members_evicted -eq 3 1 2 3
+stop 1
+for n in 2 3; do crash $n; done
+keep evicted "$work/n1" "${directory_listing[@]}"
+
 # The program itself, without its libraries, which each build has, and without the pages that show its API.
 mkdir "$work/program"
 cd "$released/target/quarkus-app"
@@ -454,9 +480,12 @@ cd /
 
 holds killed '^pending update #orders.*pending-'
 holds killed "${by_chance[@]}" '^hints for n3' '^hints for n4' '^resent/late' '^converted/late.* past='
+holds killed '^counters/large .*"visits":2}'
 holds closed '^cluster ' '^queues/mail/301 ' '^noise/' '^format of n2'
-holds messages '^AbsenceRequest ' '^LastWords '
-holds backup '^#dynamodb.articles.* value=[^ ]'
+holds closed '^bucket strict .* quorum=strict' '^bucket orders .* check='
+holds evicted '^ring 2 ' '^evicted n4 '
+holds messages '^AbsenceRequest ' '^LastWords ' '^EvictionQuestion ' '^EvictionAnswer ' '^ReplicaPut 12' '^Sync 12'
+holds backup '^#dynamodb.articles.* value=[^ ]' '^bucket .*"quorum":"strict"'
 holds damaged '^damaged partition'
 holds encrypted '^access key .* signs='
 for name in backup encrypted; do holds $name '^setup ' '^partition .*\[.*,.*,.*]'; done
@@ -471,5 +500,6 @@ mv "$out" "$fixtures"
 mv "$work/gramme-$version-client-npm.tgz" "$fixtures/../typescript/$version.tgz"
 mv "$work"/gramme_client-*.whl "$fixtures/../python/$version.whl"
 sed -i -E "/^## Version ${version%.0}$/,+2 s/^(This version is not released yet|Commit \w+)/Commit $commit/" "$upgrade_page"
+sed -i '/^This version is not released yet[.]$/,+1 d' "$root/CHANGELOG.md"
 grep -q "^Commit $commit" "$upgrade_page" || fail "the fixtures are recorded, but upgrade.md has no place for $commit"
 rm -r "$work"

@@ -67,6 +67,7 @@ class ReleasedApplicationTest {
                         "TimesOfVersion05",
                         "ProgramOfVersion06",
                         "ProgramOfVersion07");
+            case V0_8 -> List.of("ProgramOfVersion06", "ProgramOfVersion07", "ProgramOfVersion08");
         };
     }
 

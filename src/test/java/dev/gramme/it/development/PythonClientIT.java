@@ -64,7 +64,7 @@ class PythonClientIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = "0.7.0")
+    @ValueSource(strings = {"0.7.0", "0.8.0"})
     void a_program_for_a_released_client_runs_with_this_one_and_both_read_each_others_data(
             String version, @TempDir Path nodes) throws Exception {
         List<Path> clients = List.of(RELEASED.resolve(version + ".whl"), installed);

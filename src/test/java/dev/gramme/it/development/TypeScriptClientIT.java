@@ -89,7 +89,7 @@ class TypeScriptClientIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0"})
+    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
     void a_program_for_a_released_client_runs_with_this_one_and_both_read_each_others_data(String version)
             throws Exception {
         Path installed = Files.createDirectories(express.resolve(version + "/node_modules/gramme-client"));

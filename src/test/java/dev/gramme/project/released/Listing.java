@@ -4,12 +4,15 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.ClusterIdentity;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -134,6 +137,12 @@ public final class Listing {
                 .values()
                 .forEach(member -> lines.add("member " + member.id().name() + " zone=" + member.zone() + " weight="
                         + member.weight() + " bridge=" + kept.bridges().get(member.id())));
+        if (ring.eviction() instanceof Eviction eviction) {
+            lines.add("evicted " + eviction.member().id().name() + " zone="
+                    + eviction.member().zone() + " weight="
+                    + eviction.member().weight() + " partitions=" + eviction.partitions() + " automatic="
+                    + eviction.isAutomatic());
+        }
         for (int partition = 0; partition < ring.partitions(); partition++) {
             lines.add("owners of " + partition + ": "
                     + String.join(
@@ -152,9 +161,13 @@ public final class Listing {
 
     private static void buckets(List<String> lines, List<BucketProperties> buckets) {
         for (BucketProperties each : buckets) {
+            long check = IndexCheckRequest.requestedAt(each);
             lines.add("bucket " + each.bucket() + " " + each.policy() + " r=" + each.r() + " w=" + each.w() + " ttl="
                     + each.ttlSeconds() + " time=" + each.time() + (each.resolvesToLatest() ? " resolve=latest" : "")
-                    + (each.hasRecords() ? " records" : "") + (each.isLocal() ? " quorum=local" : ""));
+                    + (each.hasRecords() ? " records" : "")
+                    + (each.isLocal() ? " quorum=local" : "")
+                    + (each.quorum() == BucketQuorum.STRICT ? " quorum=strict" : "")
+                    + (check == 0 ? "" : " check=" + check));
             ChangeStream stream = each.stream();
             if (stream != null) {
                 lines.add("stream " + stream.id() + " " + stream.kind() + " shards=" + stream.shards());

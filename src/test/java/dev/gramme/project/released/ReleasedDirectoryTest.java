@@ -3,23 +3,34 @@ package dev.gramme.project.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketQuorum;
+import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.directory.DataDirectory;
+import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
+import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.log.LogRecovery;
+import dev.gramme.storage.log.LoggedDelta;
 import dev.gramme.storage.partition.StateStore;
 import dev.gramme.storage.scrub.ScrubStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -129,6 +140,72 @@ class ReleasedDirectoryTest {
 
         assertThat(IntStream.range(0, Release.PARTITIONS).filter(lacking::isOnlyCopied))
                 .hasSize(Release.PARTITIONS - 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_8")
+    void an_evicted_member_is_remembered(Release release) {
+        try (NodeStorage storage = Listing.open(release.unpack("evicted", directory), "n1")) {
+            assertThat(Listing.of(storage))
+                    .isEqualTo(release.lines("evicted"))
+                    .anyMatch(line -> line.startsWith("evicted n4 zone=east weight=100 "))
+                    .noneMatch(line -> line.startsWith("member n4 "));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_8")
+    void tagged_properties_keep_their_meaning(Release release) {
+        try (NodeStorage storage = Listing.open(release.unpack("closed", directory), "n1")) {
+            Map<String, BucketProperties> buckets =
+                    Listing.buckets(storage).stream().collect(Collectors.toMap(BucketProperties::bucket, each -> each));
+
+            assertThat(buckets.get("strict")).returns(BucketQuorum.STRICT, BucketProperties::quorum);
+            assertThat(buckets.get("relaxed"))
+                    .as("was strict before")
+                    .returns(BucketQuorum.SLOPPY, BucketProperties::quorum)
+                    .matches(bucket -> !bucket.tagged().isEmpty());
+            assertThat(buckets.get("orders")).matches(bucket -> IndexCheckRequest.requestedAt(bucket) > 0);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_8")
+    void a_large_document_is_rebuilt_from_the_deltas_in_the_log(Release release, @TempDir Path copy)
+            throws IOException {
+        Key key = Key.of("counters", "large");
+        assertThat(keysOfDeltas(release.unpack("killed", copy))).contains(key);
+
+        try (NodeStorage storage = Listing.open(release.unpack("killed", directory), "n1")) {
+            assertThat(Listing.record(key, storage.store().read(key.token().partition(Release.PARTITIONS), key)))
+                    .contains("{\"text\":\"" + "large ".repeat(1_000) + "\",\"visits\":2}");
+        }
+    }
+
+    private static List<Key> keysOfDeltas(Path root) throws IOException {
+        List<Key> keys = new ArrayList<>();
+        LogRecovery.Replay collector = new LogRecovery.Replay() {
+            @Override
+            public boolean replay(long segment, Mutation mutation) {
+                return false;
+            }
+
+            @Override
+            public boolean replay(long segment, LoggedDelta delta) {
+                return keys.add(delta.key());
+            }
+        };
+        try (DataDirectory data = DataDirectory.open(Listing.settings(root, "n1"), Disk.REAL)) {
+            new LogRecovery(
+                            Disk.REAL,
+                            data.logDirectory(),
+                            data.identity().logSalt(),
+                            Release.PARTITIONS,
+                            LogEndMark.read(root),
+                            collector)
+                    .recover(/* firstSegment= */ 0);
+        }
+        return keys;
     }
 
     private static Set<Key> listed(NodeStorage storage, int partition, Set<String> buckets) {

@@ -150,4 +150,13 @@ class MessageCodecTest {
             assertEquals(renamed, MessageListing.line(MessageCodec.decode(sent)));
         });
     }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_8")
+    void times_outlines_and_evictions_are_encoded_as_a_release_did(Release release) {
+        assertThat(MessageListing.examplesOfFormat18())
+                .allMatch(message -> MessageCodec.formatOf(message) == 18)
+                .map(MessageListing::line)
+                .isSubsetOf(release.lines("messages"));
+    }
 }
