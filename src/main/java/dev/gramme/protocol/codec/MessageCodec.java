@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MessageCodec {
     /** The newest format that this version understands. */
-    public static final int FORMAT = 18;
+    public static final int FORMAT = 19;
 
     /** The newest format of the first release. Every member understands it. */
     public static final int RELEASED_FORMAT = 5;
