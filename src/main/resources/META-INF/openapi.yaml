@@ -950,6 +950,12 @@ paths:
                     nodes: [n2]
                     title: The disk of n2 is 92% full
                     advice: 8.0 GiB of 100.0 GiB are free. Enlarge the disk, add a node, or lower this node's weight.
+                    explanation:
+                      observed: 8.0 GiB of 100.0 GiB are free.
+                      cause: ""
+                      possibleCauses: []
+                      check: ""
+                      remedy: Enlarge the disk, add a node, or lower this node's weight.
                 links:
                   - {from: n1, roundTripMillis: {n2: 0.21}, troubled: [], unreachable: []}
                   - {from: n2, roundTripMillis: {n1: 0.24}, troubled: [], unreachable: []}

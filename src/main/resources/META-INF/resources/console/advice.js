@@ -31,9 +31,29 @@ export const adviceFor = (findings) =>
       </ul>`
     : nothing;
 
-function item({ rule, level, nodes, title, advice }) {
-  const text = advice.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part));
+function item({ rule, level, nodes, title, advice, explanation }) {
+  // A node before 0.9 sends only the advice.
   return html`<li class=${STYLES[level]}>
-    <strong>${printable(title)}.</strong> ${text} ${LINKS[rule]?.(nodes) ?? nothing}
+    <strong>${printable(title)}.</strong> ${withCommands(explanation?.observed ?? advice)}
+    ${LINKS[rule]?.(nodes) ?? nothing} ${explanation ? causesAndRemedy(explanation) : nothing}
   </li>`;
 }
+
+function causesAndRemedy({ cause, possibleCauses, check, remedy }) {
+  const parts = [
+    ['Cause', cause ? [cause] : []],
+    ['Possible causes', possibleCauses],
+    ['To tell', check ? [check] : []],
+    ['What to do', remedy ? [remedy] : []],
+  ].filter(([, texts]) => texts.length);
+  if (!parts.length) return nothing;
+  return html`<dl class="explanation">
+    ${parts.map(
+      ([label, texts]) =>
+        html`<dt>${label}</dt>
+          ${texts.map((text) => html`<dd>${withCommands(text)}</dd>`)}`,
+    )}
+  </dl>`;
+}
+
+const withCommands = (text) => text.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part));

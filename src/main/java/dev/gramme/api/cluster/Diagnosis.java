@@ -1,10 +1,12 @@
 package dev.gramme.api.cluster;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.jspecify.annotations.Nullable;
 
 /** The problems of a cluster, and their remedies. */
 @RegisterForReflection
@@ -45,23 +47,33 @@ public record Diagnosis(
             @Schema(description = "The affected nodes. Empty if it concerns the whole cluster.")
             List<String> nodes,
 
-            @Schema(description = "The problem, as a sentence without a full stop.")
+            @Schema(description = "What was observed, as a sentence without a full stop.")
             String title,
 
-            @Schema(description = "Details and the remedy. Commands are in backticks.")
-            String advice) {}
+            @Schema(description = "The explanation as one paragraph. Commands are in backticks.")
+            String advice,
+
+            @Schema(description = "Absent if the node is older than 0.9.")
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            @Nullable
+            Explanation explanation) {
+
+        public static Finding of(String rule, String level, List<String> nodes, String title, Explanation explanation) {
+            return new Finding(rule, level, nodes, title, explanation.asText(), explanation);
+        }
+
+        /** Returns this finding with more that was observed. */
+        public Finding alsoObserved(String more) {
+            Explanation before = explanation == null ? Explanation.of(advice) : explanation;
+            return of(rule, level, nodes, title, before.alsoObserved(more));
+        }
+    }
 
     public boolean needsAttention() {
         return findings.stream().anyMatch(finding -> !finding.level().equals("info"));
     }
 
-    /** Returns the same findings with other advice. */
-    public Diagnosis withAdvice(Function<Finding, String> advice) {
-        return new Diagnosis(
-                seenBy,
-                findings.stream()
-                        .map(each -> new Finding(each.rule, each.level, each.nodes, each.title, advice.apply(each)))
-                        .toList(),
-                links);
+    public Diagnosis withEachFinding(UnaryOperator<Finding> change) {
+        return new Diagnosis(seenBy, findings.stream().map(change).toList(), links);
     }
 }

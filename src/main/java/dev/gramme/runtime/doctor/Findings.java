@@ -1,6 +1,7 @@
 package dev.gramme.runtime.doctor;
 
 import dev.gramme.api.cluster.Diagnosis;
+import dev.gramme.api.cluster.Explanation;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
@@ -32,7 +33,16 @@ final class Findings {
     }
 
     void add(Collection<String> nodes, String title, String advice) {
-        all.add(new Diagnosis.Finding(rule.id(), rule.level(), List.copyOf(nodes), title, advice));
+        add(nodes, title, Explanation.of(advice));
+    }
+
+    void add(String node, String title, Explanation explanation) {
+        add(List.of(node), title, explanation);
+    }
+
+    /** @param title states only what was observed */
+    void add(Collection<String> nodes, String title, Explanation explanation) {
+        all.add(Diagnosis.Finding.of(rule.id(), rule.level(), List.copyOf(nodes), title, explanation));
     }
 
     /** Quotes the worst findings of earlier rules that may explain a symptom, each followed by a space. */

@@ -115,14 +115,11 @@ public final class LastFindings {
             return Uni.createFrom().item(diagnosis);
         }
         return copyFrom(node -> present.contains(node.name()))
-                .map(copied -> diagnosis.withAdvice(finding -> {
+                .map(copied -> diagnosis.withEachFinding(finding -> {
                     boolean isAway = AWAY.contains(finding.rule())
                             && !present.contains(finding.nodes().getFirst());
                     String last = isAway ? textOf(finding.nodes().getFirst()) : "";
-                    return (last.isEmpty()
-                                    ? ""
-                                    : "Its last findings may be the cause, so fix them first. " + last + " ")
-                            + finding.advice();
+                    return last.isEmpty() ? finding : finding.alsoObserved("Its last findings were: " + last);
                 }));
     }
 

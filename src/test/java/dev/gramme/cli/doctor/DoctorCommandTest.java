@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.Json;
 import dev.gramme.api.cluster.Diagnosis;
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
@@ -39,7 +40,9 @@ class DoctorCommandTest {
 
     private static Reply finding(String level, String title) {
         return Reply.json(Json.pretty(new Diagnosis(
-                "n1", List.of(new Diagnosis.Finding("hot-key", level, List.of(), title, "Spread it.")), List.of())));
+                "n1",
+                List.of(new Diagnosis.Finding("hot-key", level, List.of(), title, "Spread it.", null)),
+                List.of())));
     }
 
     @Test
@@ -48,6 +51,26 @@ class DoctorCommandTest {
 
         assertThat(run.out()).isEqualTo("WARNING: The key a\\nb is hot.\n  Spread it.\n  See docs/alerts.md#hot-key\n");
         assertThat(run.status()).isOne();
+    }
+
+    @Test
+    void observations_and_possible_causes_are_shown_apart() {
+        Explanation explanation = Explanation.of("It is silent.")
+                .possibly(List.of("It is frozen.", "It is cut off."), "Run `ping n2`.")
+                .withRemedy("Restart it.");
+        Diagnosis.Finding finding =
+                Diagnosis.Finding.of("member-down", "critical", List.of("n2"), "n2 is down", explanation);
+
+        assertThat(DiagnosisText.of(new Diagnosis("n1", List.of(finding), List.of())))
+                .isEqualTo("""
+                CRITICAL: n2 is down.
+                  Observed:        It is silent.
+                  Possible causes: - It is frozen.
+                                   - It is cut off.
+                  To tell:         Run `ping n2`.
+                  What to do:      Restart it.
+                  See docs/alerts.md#member-down
+                """);
     }
 
     @Test

@@ -125,7 +125,7 @@ class HistoryTest {
     }
 
     private void find(String level, String title) {
-        findings.add(new Diagnosis.Finding(level + "-rule", level, List.of("n3"), title, ""));
+        findings.add(new Diagnosis.Finding(level + "-rule", level, List.of("n3"), title, "", null));
     }
 
     @Test

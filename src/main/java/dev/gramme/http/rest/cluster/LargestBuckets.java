@@ -47,8 +47,8 @@ final class LargestBuckets {
         }
         return Uni.createFrom()
                 .completionStage(estimate(partitions))
-                .map(sizes -> diagnosis.withAdvice(
-                        each -> each.advice() + (each.equals(first.get()) ? describe(sizes, isShown) : "")));
+                .map(sizes -> diagnosis.withEachFinding(
+                        each -> each.equals(first.get()) ? each.alsoObserved(describe(sizes, isShown)) : each));
     }
 
     /** If a new estimate is slow or fails, the last one will do. */
@@ -87,6 +87,6 @@ final class LargestBuckets {
                 .map(size ->
                         TableBuckets.tableOf(size.bucket(), Stream::empty) + " (" + Units.bytes(size.bytes()) + ")")
                 .collect(Collectors.joining(", "));
-        return shown.isEmpty() ? "" : " The largest buckets, by the size of one copy: " + shown + ".";
+        return shown.isEmpty() ? "" : "The largest buckets, by the size of one copy: " + shown + ".";
     }
 }

@@ -165,7 +165,7 @@ class DoctorResourceTest {
         Map.of("orders", 10, "uploads", 50_000, "wages", 90_000)
                 .forEach((bucket, bytes) -> send("PUT", "/v1/kv/" + bucket + "/k", "1".repeat(bytes)));
         Diagnosis full = new Diagnosis(
-                "n1", List.of(new Diagnosis.Finding("disk-full", "critical", List.of(), "", "")), List.of());
+                "n1", List.of(new Diagnosis.Finding("disk-full", "critical", List.of(), "", "", null)), List.of());
         LargestBuckets largest = new LargestBuckets(server.node().coordinator());
         Awaitility.await()
                 .untilAsserted(() -> assertThat(largest.addTo(full, 8, bucket -> !bucket.equals("wages"))
