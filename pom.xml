@@ -40,12 +40,13 @@
 
     <quarkus.platform.group-id>io.quarkus.platform</quarkus.platform.group-id>
     <quarkus.platform.artifact-id>quarkus-bom</quarkus.platform.artifact-id>
-    <quarkus.platform.version>3.33.2</quarkus.platform.version>
+    <quarkus.platform.version>3.33.2.1</quarkus.platform.version>
     <!-- Newer than the platform's, for their security fixes. Quarkus patches Netty and Vert.x for native images, so only
          a native build shows that an update works. -->
     <netty.version>4.1.142.Final</netty.version>
     <vertx.version>4.5.36</vertx.version>
     <jackson.version>2.23.1</jackson.version>
+    <micrometer.version>1.16.7</micrometer.version>
     <bouncy-castle.version>1.87</bouncy-castle.version>
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
     <surefire-plugin.version>3.5.4</surefire-plugin.version>
@@ -116,6 +117,7 @@
       <!-- The first BOM that names a library decides its version. -->
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.fasterxml.jackson</groupId><artifactId>jackson-bom</artifactId><version>${jackson.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-bom</artifactId><version>${micrometer.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bc-jdk18on-bom</artifactId><version>${bouncy-castle.version}</version><type>pom</type><scope>import</scope></dependency>
       <!-- Vert.x's BOM would downgrade other libraries. -->
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
