@@ -89,7 +89,9 @@ class RollingUpgradeIT {
                     upgrade(cluster, node);
                 }
                 if (node.id().equals("n1")) {
-                    assertStrictBucketsAreRefused(node);
+                    if (release.compareTo(Release.V0_8) < 0) {
+                        assertStrictBucketsAreRefused(node);
+                    }
                     if (release.compareTo(OLDEST_WITH_SAME_FILES) < 0) {
                         goBack(cluster, node, released);
                         upgrade(cluster, node);

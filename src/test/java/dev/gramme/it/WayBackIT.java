@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that has used the features of this build goes back to 0.7 on its own directories, and forward again. */
+/** A cluster that has used the features of this build goes back to 0.8 on its own directories, and forward again. */
 @Tag("native-in-ci")
 class WayBackIT {
     private static final String JSON = "application/json";
@@ -43,7 +43,7 @@ class WayBackIT {
 
     @Test
     void all_nodes_go_back_and_forward_under_load_and_the_older_version_restores_their_backup() throws Exception {
-        Program.Build older = ReleasedBuild.unpack(Release.V0_7, directory.resolve("released"));
+        Program.Build older = ReleasedBuild.unpack(Release.V0_8, directory.resolve("released"));
         try (TestCluster cluster = TestCluster.start(directory, 4, FLAGS)) {
             Members.awaitAllUp(cluster);
             TestNode first = cluster.node(1);
@@ -51,9 +51,7 @@ class WayBackIT {
             data.change(first);
             ok(first.put(
                     DOCUMENT, "{\"text\":\"" + "large enough for deltas ".repeat(2_000) + "\"}", "Content-Type", JSON));
-            for (String quorum : List.of("strict", "sloppy")) {
-                ok(first.put("/v1/buckets/orders", "{\"quorum\":\"" + quorum + "\"}", "Content-Type", JSON));
-            }
+            ok(first.put("/v1/buckets/orders", "{\"quorum\":\"strict\"}", "Content-Type", JSON));
             rebuild(cluster, cluster.node(2));
             cancelOneEvictionAndEndAnother(cluster);
             assertBackupIsRestoredBy(older, first, data);
@@ -79,7 +77,7 @@ class WayBackIT {
         }
     }
 
-    /** This gives the indexed buckets a property that 0.7 does not know. */
+    /** This gives the indexed buckets a tagged property. */
     private static void rebuild(TestCluster cluster, TestNode node) throws InterruptedException {
         node.kill9();
         node.wipe();
@@ -125,7 +123,7 @@ class WayBackIT {
         }
     }
 
-    /** Leaves deltas in the log of each node of this build. */
+    /** Leaves deltas in each node's log. */
     private void incrementDocument(TestNode node) {
         for (int i = 0; i < 5; i++) {
             String name = "increment-" + increments++;
