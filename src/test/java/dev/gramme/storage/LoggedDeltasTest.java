@@ -3,6 +3,7 @@ package dev.gramme.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gramme.model.document.GrowingDocument;
 import dev.gramme.model.ring.Key;
@@ -13,6 +14,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDeltas;
@@ -124,6 +126,20 @@ class LoggedDeltasTest {
         recovers(state(3));
         Fixture.persistNow(storage, vote(4));
         recovers(state(4));
+    }
+
+    @Test
+    void a_delta_that_adds_no_version_is_the_base_of_the_next_one() {
+        assumeTrue(isDocument);
+        Version first = state(1).siblings().getFirst();
+        VersionSet hedged = state(1).rememberingResent(List.of(new ReplacedWrite(7, first.time(), first.dot(), 0)));
+        VersionSet next = GrowingDocument.next(hedged, 2, WRITE_MILLIS);
+        long before = storage.status().logBytes();
+        Fixture.persistNow(
+                storage, new Mutation.SetState(PARTITION, KEY, hedged, StateDeltas.ofDocument(state(1), hedged)));
+        Fixture.persistNow(storage, new Mutation.SetState(PARTITION, KEY, next, StateDeltas.ofDocument(hedged, next)));
+        assertThat(storage.status().logBytes() - before).as("two deltas").isLessThan(1_000);
+        recovers(next);
     }
 
     @Test

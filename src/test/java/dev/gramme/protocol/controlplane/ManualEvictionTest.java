@@ -82,6 +82,24 @@ class ManualEvictionTest extends EvictionFixture {
     }
 
     @Test
+    void the_evicted_member_still_hands_off_its_writes_after_another_one_was_removed_by_force() {
+        evict();
+        kill(4);
+        stage(Kind.REMOVE, 4);
+        commit();
+        assertThat(topology().settled().members()).doesNotContainKey(node(4));
+
+        cluster.restart(5);
+        run(8);
+
+        assertThat(cluster.at(5).effects)
+                .as("it hands off all its partitions")
+                .anyMatch(effect ->
+                        effect instanceof ControlEffect.PersistTopology write && write.incompleteBefore() > 0);
+        assertThat(topology().settled().members()).containsKey(node(5));
+    }
+
+    @Test
     void the_members_stay_witnesses_of_its_disk() {
         evict();
         cluster.restart(4);

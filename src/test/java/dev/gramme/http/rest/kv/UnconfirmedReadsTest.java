@@ -10,6 +10,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.RepairRequest;
@@ -79,6 +80,27 @@ class UnconfirmedReadsTest {
         assertThat(get().status()).isEqualTo(503);
         assertThat(put("1", "If-None-Match", "*")).isEqualTo(503);
         assertThat(put("2", "If-None-Match", "\"none\"")).isEqualTo(204);
+    }
+
+    @Test
+    void an_old_tombstone_at_the_fallbacks_lets_no_create_replace_the_value_of_the_owners() {
+        cutOff(ConflictPolicy.LAST_WRITE_WINS);
+        assertThat(await(writes.delete(request(), context)).status()).isEqualTo(204);
+        // The owners return and take a newer value, while the fallbacks keep the tombstone as a hint.
+        five.heal();
+        five.lost = flight -> !five.owners(KEY).contains(flight.from());
+        five.pause(10);
+        five.put(five.owners(KEY).getFirst(), KEY, CausalContext.EMPTY, "newer");
+        five.owners(KEY).forEach(five::down);
+        five.lost = flight -> false;
+        five.pause(10);
+        assertThat(five.get(five.nonOwner(KEY), KEY).versions().siblings())
+                .as("the tombstone")
+                .hasSize(1);
+
+        put("1", "If-None-Match", "*");
+
+        assertThat(healed()).isEqualTo("newer");
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,9 +16,15 @@ import java.util.function.Predicate;
  *
  * @param all also the buckets of deleted tables
  * @param withValues tells the buckets that have values
+ * @param unlistable the buckets whose listing fails
  */
-public record KnownBuckets(Collection<BucketProperties> all, Predicate<String> withValues)
+public record KnownBuckets(
+        Collection<BucketProperties> all, Predicate<String> withValues, Collection<String> unlistable)
         implements RestorePlan.Target {
+    public KnownBuckets(Collection<BucketProperties> all, Predicate<String> withValues) {
+        this(all, withValues, List.of());
+    }
+
     /** Returns the bucket of a strong table, whose partition key is a string. */
     public static BucketProperties table(String name, int generation, String key) {
         String definition = """
@@ -50,6 +57,6 @@ public record KnownBuckets(Collection<BucketProperties> all, Predicate<String> w
 
     @Override
     public Optional<Boolean> hasValues(String bucket) {
-        return Optional.of(withValues.test(bucket));
+        return unlistable.contains(bucket) ? Optional.empty() : Optional.of(withValues.test(bucket));
     }
 }

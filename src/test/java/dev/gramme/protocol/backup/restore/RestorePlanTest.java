@@ -41,6 +41,7 @@ class RestorePlanTest {
     private final List<Message.KeyState> records = new ArrayList<>();
     private final List<BucketProperties> cluster = new ArrayList<>();
     private final List<String> withValues = new ArrayList<>();
+    private final List<String> unlistable = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
     private boolean returnsDeleted;
 
@@ -64,7 +65,8 @@ class RestorePlanTest {
     private RestorePlan plan() {
         BackupContents contents = new BackupContents(manifest);
         records.forEach(contents::add);
-        return new RestorePlan(contents, new KnownBuckets(cluster, withValues::contains), skipped, returnsDeleted);
+        return new RestorePlan(
+                contents, new KnownBuckets(cluster, withValues::contains, unlistable), skipped, returnsDeleted);
     }
 
     private List<String> destinations() {
@@ -123,6 +125,17 @@ class RestorePlanTest {
                         .hasRecords(true)
                         .build()
                         .with(index("city", "/city")));
+    }
+
+    @Test
+    void a_bucket_that_cannot_be_listed_gets_no_rule_that_would_discard_its_values() {
+        backUp(bucket("carts", LAST_WRITE_WINS));
+        backUp(BucketProperties.builder("b").quorums(2, 2).ttlSeconds(60).build());
+        cluster.addAll(List.of(bucket("carts", SIBLINGS), bucket("b", SIBLINGS)));
+        unlistable.addAll(List.of("carts", "b"));
+
+        assertThat(plan().changes()).isEmpty();
+        assertThat(plan().differences()).singleElement().asString().contains("bucket carts");
     }
 
     @Test
