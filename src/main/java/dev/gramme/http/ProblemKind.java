@@ -192,7 +192,8 @@ public enum ProblemKind {
                 "Bring back the members that are away or full, or lower the r or w of the bucket or request.";
             case INDETERMINATE, TIMEOUT ->
                 "Look for a slow or unreachable member with `gramme top`, or allow a longer timeout.";
-            case DATA_LOST -> "Bring back an intact owner, restore a backup, or run `gramme accept-loss`.";
+            case DATA_LOST ->
+                "Bring back an intact owner, or restore a backup. Run `gramme accept-loss` only once nothing more can be restored.";
             default -> hint;
         };
     }

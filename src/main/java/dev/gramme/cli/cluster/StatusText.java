@@ -30,7 +30,7 @@ final class StatusText {
         }
         text.append(incomplete(status));
         if (status.eviction() instanceof EvictedMember evicted) {
-            text.append(evicted.summary() + "; purges of tombstones wait until it is back in the ring, or removed\n");
+            text.append(evicted.summary() + "; purges of tombstones wait until it is back in the ring\n");
             text.append(evicted.waitingFor().isEmpty() ? "" : "  waiting: " + evicted.waitingFor() + "\n");
         }
         text.append(waitingPurges(status.collection()));

@@ -257,7 +257,7 @@ class Tables {
                 throw new Refusal(
                         Refusal.Kind.UNAVAILABLE,
                         "A new stream needs more members: " + objection.get().reason()
-                                + ". Start them, or remove them from the ring");
+                                + ". Bring them back, or follow `gramme doctor`");
             }
             return absent;
         });

@@ -1,7 +1,9 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import java.util.Optional;
@@ -19,8 +21,9 @@ import java.util.function.IntPredicate;
  * @param owned the partitions that the node owns, or will own if it is joining
  * @param left those of them that it has yet to complete
  * @param missingSources other owners of these that are down. Each may hold the last copy of a write
+ * @param orRemove the {@link RemovalAdvice} for them
  */
-public record RebuildStatus(NodeId self, int owned, int left, SortedSet<NodeId> missingSources) {
+public record RebuildStatus(NodeId self, int owned, int left, SortedSet<NodeId> missingSources, String orRemove) {
 
     /** @param isAwaited whether a partition has been incomplete ever since the node started or lost all its data */
     public static RebuildStatus of(NodeId self, ClusterView view, IntPredicate isAwaited) {
@@ -36,7 +39,16 @@ public record RebuildStatus(NodeId self, int owned, int left, SortedSet<NodeId> 
             }
         }
         missingSources.removeIf(view::mayAnswer);
-        return new RebuildStatus(self, ring.ownedPartitions(self), left, missingSources);
+        String orRemove = missingSources.isEmpty()
+                ? ""
+                : RemovalAdvice.after(
+                        missingSources.first(),
+                        topology,
+                        node -> view.liveness()
+                                        .getOrDefault(node, Liveness.DOWN)
+                                        .state()
+                                == Liveness.State.DOWN);
+        return new RebuildStatus(self, ring.ownedPartitions(self), left, missingSources, orRemove);
     }
 
     public boolean isDone() {
@@ -55,9 +67,7 @@ public record RebuildStatus(NodeId self, int owned, int left, SortedSet<NodeId> 
             return Optional.empty();
         }
         return Optional.of(self + " can't finish its rebuild without " + missingSources
-                + ", which may hold the last copy of some writes. Start each of these nodes, with an empty data"
-                + " directory if its disk is lost. If one is permanently gone, run `gramme cluster remove --force "
-                + missingSources.first()
-                + "` and `gramme cluster commit`. If their data is lost, restore a backup afterwards");
+                + ", which may hold the last copy of some writes. Start each of these nodes. If one has lost"
+                + " its disk, start it on a new one, and restore a backup afterwards" + orRemove);
     }
 }

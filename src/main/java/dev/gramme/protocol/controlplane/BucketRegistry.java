@@ -291,7 +291,7 @@ final class BucketRegistry {
             if (!members.containsKey(id)) {
                 return Objection.of(
                         id + " has been down since this node started, and may run a version that does not support "
-                                + newestProperty(asked) + ": start it with the new version first, or remove it");
+                                + newestProperty(asked) + ": start it with the new version first");
             }
         }
         return Optional.empty();

@@ -52,7 +52,8 @@ public final class CompatibilityCheck {
         }
         if (sync.partitions() != partitions) {
             return Objection.of("it has Q = " + sync.partitions() + " partitions, and this cluster has " + partitions
-                    + ". Q can't change: start the node with the cluster's Q and an empty data directory");
+                    + ". Q can't change: start the node with the cluster's Q and an empty data directory, and keep"
+                    + " the old one until you have exported any data that it holds");
         }
         return Optional.empty();
     }

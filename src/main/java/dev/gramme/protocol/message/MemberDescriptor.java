@@ -51,7 +51,7 @@ public record MemberDescriptor(
         for (MemberDescriptor member : members) {
             if (member.wireFormat < format) {
                 return Objection.of(member.id + " runs an older version (" + member.program + ") that does not support "
-                        + feature + ": upgrade it first, or remove it");
+                        + feature + ": upgrade it first");
             }
         }
         return Optional.empty();

@@ -93,8 +93,7 @@ final class RingRules {
             findings.add(
                     evicted.node(),
                     evicted.summary(),
-                    waiting + "Purges of tombstones wait until " + evicted.node()
-                            + " is back in the ring, or removed.");
+                    waiting + "Purges of tombstones wait until " + evicted.node() + " is back in the ring.");
         }
     }
 

@@ -120,7 +120,7 @@ public final class NodeSensors {
                 "The ring change",
                 45,
                 this::ringChange,
-                () -> "Its state: "
+                () -> "Resolve what holds it up: "
                         + control.cluster().ring().waitingFor().stream()
                                 .limit(3)
                                 .collect(Collectors.joining("; ")) + ".");
@@ -142,7 +142,7 @@ public final class NodeSensors {
                 "Hinted handoff",
                 60,
                 this::handoff,
-                () -> "The owners are up, but don't take their hints. Check their disks and logs.");
+                () -> "Check the disks and logs of the owners, which are up but don't take their hints.");
         sensors.watchTask(
                 "Updating indexes and streams",
                 120,
@@ -165,9 +165,7 @@ public final class NodeSensors {
                                 .sum(),
                         0,
                         membersNot(control.view()::isReadable)),
-                () ->
-                        "The node discards nothing until the other owners have confirmed the purge as witnesses. Start them,"
-                                + " or remove any that is permanently lost.");
+                () -> "Bring the other owners back: the node discards nothing until they have confirmed the purge.");
     }
 
     /**
@@ -184,8 +182,8 @@ public final class NodeSensors {
                     return new Progress(
                             ageMillis == 0 || away.isEmpty() ? 0 : 1, meters.number("gramme.collection.keys"), away);
                 },
-                () -> "A purge needs all members, so deleted keys still take space. Start them, or remove any that is"
-                        + " permanently lost.");
+                () ->
+                        "Bring back the members that are away: a purge needs all of them, and frees the space of deleted keys.");
         return this;
     }
 

@@ -231,12 +231,12 @@ public final class DataDirectory implements AutoCloseable {
             throw new DataDirectoryException(
                     "The data directory " + root + " has format " + format
                             + ", and this version supports formats up to " + DirectoryIdentity.FORMAT
-                            + ". Start it with the newer Gramme that wrote it, or with an empty directory: the node then rebuilds from the other replicas.");
+                            + ". Start it with the newer Gramme that wrote it. If the other replicas are intact, you can also move the directory aside: the node then rebuilds from them.");
         }
         if (format < DirectoryIdentity.FIRST_RELEASED) {
             throw new DataDirectoryException(
                     "The data directory " + root + " has format " + format
-                            + ", which no released Gramme wrote. Start with an empty directory: the node then rebuilds from the other replicas.");
+                            + ", which no released Gramme wrote. If the other replicas are intact, move the directory aside: the node then rebuilds from them.");
         }
         DirectoryIdentity found = DirectoryIdentity.decode(content, newLogSecret);
         // The copy may be older. A mark that matches no file leads to new actors, and makes all partitions incomplete.

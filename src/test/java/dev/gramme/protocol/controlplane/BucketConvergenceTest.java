@@ -168,9 +168,7 @@ class BucketConvergenceTest {
         List<ControlEffect> effects = new ArrayList<>();
         assertFalse(set(registry, asked, List.of(member(5)), effects));
         String error = ((ControlEffect.BucketSet) effects.getFirst()).error();
-        assertEquals(
-                "n5 runs an older version (gramme 5) that does not support resolve: upgrade it first, or remove it",
-                error);
+        assertEquals("n5 runs an older version (gramme 5) that does not support resolve: upgrade it first", error);
         MemberDescriptor knows = member(MessageCodec.FORMAT);
         assertTrue(set(registry, asked, List.of(knows), effects));
         assertTrue(registry.table().catalogue().get("users").resolvesToLatest());
@@ -182,7 +180,7 @@ class BucketConvergenceTest {
         List<ControlEffect> effects = new ArrayList<>();
         assertFalse(set(registry, MERGING, List.of(member(12), member(MessageCodec.FORMAT)), effects));
         assertEquals(
-                "n12 runs an older version (gramme 12) that does not support conflictPolicy merge: upgrade it first, or remove it",
+                "n12 runs an older version (gramme 12) that does not support conflictPolicy merge: upgrade it first",
                 ((ControlEffect.BucketSet) effects.getFirst()).error());
         assertTrue(registry.table().catalogue().isEmpty());
         assertTrue(set(registry, MERGING, List.of(member(MessageCodec.FORMAT)), effects));
@@ -250,7 +248,7 @@ class BucketConvergenceTest {
         List<ControlEffect> effects = new ArrayList<>();
         assertFalse(set(registry, tagged, List.of(member(13), member(14)), effects));
         assertEquals(
-                "n13 runs an older version (gramme 13) that does not support indexes over arrays: upgrade it first, or remove it",
+                "n13 runs an older version (gramme 13) that does not support indexes over arrays: upgrade it first",
                 ((ControlEffect.BucketSet) effects.getFirst()).error());
 
         assertTrue(set(registry, tagged, List.of(member(14)), effects));

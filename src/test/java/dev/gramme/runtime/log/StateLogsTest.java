@@ -121,6 +121,6 @@ class StateLogsTest {
     }
 
     private static RebuildStatus left(int partitions) {
-        return new RebuildStatus(N1, 4, partitions, new TreeSet<>());
+        return new RebuildStatus(N1, 4, partitions, new TreeSet<>(), "");
     }
 }

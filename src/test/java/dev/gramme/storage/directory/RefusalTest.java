@@ -58,7 +58,7 @@ class RefusalTest {
         setFormat(DirectoryIdentity.FORMAT + 1);
         refused(settings(directory), "format " + (DirectoryIdentity.FORMAT + 1), "newer");
         setFormat(DirectoryIdentity.FIRST_RELEASED - 1);
-        refused(settings(directory), "format " + (DirectoryIdentity.FIRST_RELEASED - 1), "empty directory");
+        refused(settings(directory), "format " + (DirectoryIdentity.FIRST_RELEASED - 1), "move the directory aside");
     }
 
     private void setFormat(int format) throws IOException {

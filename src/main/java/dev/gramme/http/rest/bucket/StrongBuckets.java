@@ -64,7 +64,7 @@ public final class StrongBuckets {
                 .invoke(absent -> rule.apply(absent).ifPresent(objection -> {
                     throw ProblemKind.UNAVAILABLE.failed(
                             "the bucket " + refusal + ": " + objection.reason(),
-                            "Start these members, or remove them from the ring, and try again.");
+                            "Bring these members back, and try again. `gramme doctor` says why they are away.");
                 }));
     }
 

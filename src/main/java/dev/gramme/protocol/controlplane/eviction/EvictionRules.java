@@ -3,6 +3,7 @@ package dev.gramme.protocol.controlplane.eviction;
 import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.text.Objection;
@@ -36,6 +37,10 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
                     Stage.COPYING,
                     waitForOthers(member).orElse("the other members are copying its partitions"));
         }
+        if (!RemovalAdvice.reachesMajority(topology, cluster::isDown)) {
+            // This node may be the one that is cut off, so it calls nobody due.
+            return null;
+        }
         return topology.settled().memberIds().stream()
                 .filter(member -> topology.serves(member) && isOverdue(member))
                 .findFirst()
@@ -59,11 +64,7 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
         NodeId member = eviction.member().id();
         boolean isRejoining = cluster.topology().members().contains(member);
         if (cluster.isDown(member)) {
-            return new EvictionStatus(
-                    member,
-                    Stage.AWAY,
-                    member + " is down: start it, or if it is permanently gone, run `gramme cluster remove --force "
-                            + member + "` and commit");
+            return new EvictionStatus(member, Stage.AWAY, member + " is down: start it" + orRemove(member));
         }
         if (isRejoining) {
             return new EvictionStatus(
@@ -84,13 +85,14 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
     }
 
     private Optional<String> waitForOthers(NodeId member) {
-        String remedy = cluster.topology().settled().isEvicted(member)
-                ? "start it, or remove it by force"
-                : "start it or " + member + ", or remove both by force";
         return cluster.topology().requiredMembers().stream()
                 .filter(other -> !other.equals(member) && cluster.isDown(other))
                 .findFirst()
-                .map(other -> other + " is down, and all other members are needed: " + remedy);
+                .map(other -> other + " is down, and all other members are needed: start it" + orRemove(other));
+    }
+
+    private String orRemove(NodeId member) {
+        return RemovalAdvice.after(member, cluster.topology(), cluster::isDown);
     }
 
     /** Whether the change in progress evicts a member that is back, or readmits one that has gone again. */
@@ -155,7 +157,7 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
             case TOO_EARLY -> Objection.of(voter + " has not found " + member + " down for the whole period yet");
             case INCOMPLETE ->
                 Objection.of(voter + " is rebuilding partitions, and " + member + " may hold what it lacks: bring "
-                        + member + " back, or remove it by force");
+                        + member + " back");
             case NOT_EMPTY -> Objection.of(voter + " is handing off its data");
         };
     }

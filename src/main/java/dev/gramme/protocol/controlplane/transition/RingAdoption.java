@@ -144,7 +144,8 @@ public final class RingAdoption {
         if (theirs.version() == mine.version() && !theirs.equals(mine)) {
             return new Verdict.Refuse("its ring differs from this node's ring of the same version " + mine.version()
                     + ": their lists of members, zones, weights or --replicas differ; make them the same, and start the node whose"
-                    + " list was wrong with an empty data directory, because the ring on its disk takes precedence");
+                    + " list was wrong with an empty data directory, because the ring on its disk takes precedence."
+                    + " If that node has taken writes, export them first");
         }
         return new Verdict.KeepOwn();
     }

@@ -119,7 +119,8 @@ public final class RingGossip {
                 + " this node's ring " + mine.version() + " of " + ours
                 + ": it belongs to another cluster of the same name and key,"
                 + " and this node adopts nothing of it. Correct the seeds, or give the clusters different names;"
-                + " a node that was away while all others were replaced must begin with an empty data directory");
+                + " a node that was away while all others were replaced must begin with an empty data directory,"
+                + " but keep its old one until you are sure that it holds nothing that you need");
     }
 
     /**

@@ -62,7 +62,6 @@ public final class TransferRefusals {
                         + " disk; if that takes long, this node asks all owners for what they hold, and each of them"
                         + " must be up, even one that is being evicted"
                 : source + " can't read its store of partitions " + which + "see the log of " + source
-                        + "; repair or restart it or, if its disk is lost, run `gramme cluster remove --force " + source
-                        + "`";
+                        + ", and repair its disk or restart it";
     }
 }

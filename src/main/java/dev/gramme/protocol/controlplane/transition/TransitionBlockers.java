@@ -4,12 +4,14 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +46,22 @@ public final class TransitionBlockers {
                 .orElse(0);
         for (NodeId node : topology.requiredMembers()) {
             if (reached(progressOfAll.get(node), proposal) == leastReached) {
-                lines.add(line(node, target.version(), leastReached, progressOfAll.get(node), liveness.get(node)));
+                lines.add(line(node, target.version(), leastReached, progressOfAll.get(node), liveness.get(node))
+                        + wayOut(node, topology, liveness));
             }
         }
         return lines;
+    }
+
+    private static String wayOut(NodeId node, Topology topology, SortedMap<NodeId, Liveness> liveness) {
+        Predicate<NodeId> isDown =
+                member -> liveness.getOrDefault(member, Liveness.DOWN).state() == Liveness.State.DOWN;
+        boolean mayCancel = topology.phase() instanceof Phase phase && phase.compareTo(Phase.LOCKED) < 0;
+        if (isDown.test(node) && mayCancel && !topology.settled().members().containsKey(node)) {
+            // A joining node has died. A plan that removes it would change nothing, and be refused.
+            return ", or run `gramme cluster cancel`";
+        }
+        return RemovalAdvice.after(node, topology, isDown);
     }
 
     /**
@@ -78,7 +92,7 @@ public final class TransitionBlockers {
         return (transfers.isEmpty()
                         ? node + " (down) has not " + nextStep(reached) + " ring " + version
                         : transfers + ", and is down")
-                + ": bring it back, or `gramme cluster remove --force " + node + "`";
+                + ": bring it back";
     }
 
     private static String nextStep(int reached) {

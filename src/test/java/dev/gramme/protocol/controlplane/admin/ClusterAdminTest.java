@@ -439,7 +439,8 @@ class ClusterAdminTest {
         commit();
         assertContains(waitingFor(), "n5 has not acknowledged ring 2 yet");
         down(N5);
-        assertContains(waitingFor(), "n5 (down) has not acknowledged ring 2: bring it back, or `gramme cluster remove");
+        assertContains(
+                waitingFor(), "n5 (down) has not acknowledged ring 2: bring it back, or run `gramme cluster cancel`");
         liveness.put(N5, Liveness.UP);
         allPublish(Phase.PREPARED);
         publishes(N5, "zone-2", 100, new TransitionProgress(1, proposal().id(), Phase.PREPARED, 77, 40, 0, 0));
@@ -465,7 +466,7 @@ class ClusterAdminTest {
         assertContains(
                 waitingFor(),
                 "n2 can't read its store of partitions [12, 13, 14, 15, 16, 17, 18, 19],",
-                "gramme cluster remove --force n2");
+                "repair its disk");
         for (int partition = 20; partition < 23; partition++) {
             agreement.handle(
                     new ControlEvent.TransferRefused(proposal().id(), partition, N2, ReplicaStatus.STORAGE_BROKEN),

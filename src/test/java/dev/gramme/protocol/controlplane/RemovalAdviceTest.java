@@ -1,0 +1,137 @@
+package dev.gramme.protocol.controlplane;
+
+import static dev.gramme.protocol.controlplane.ControlCluster.node;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.RemovalAdvice;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.transition.EvictionStatus;
+import dev.gramme.protocol.controlplane.transition.RingStatus;
+import dev.gramme.protocol.message.StagedChange.Kind;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** Runs the commands that a node's status names, in the state that gave them. */
+class RemovalAdviceTest extends EvictionFixture {
+    private static final Pattern COMMAND = Pattern.compile("`gramme cluster ([^`]*)`");
+
+    private String adviceAt(int number) {
+        RingStatus ring = cluster.at(number).snapshot().ring();
+        return String.join("; ", ring.waitingFor())
+                + (ring.eviction() instanceof EvictionStatus eviction ? eviction.waitingFor() : "");
+    }
+
+    /** Follows the advice of n2 up to its first commit or cancellation. */
+    private void followAdvice() {
+        for (Matcher command = COMMAND.matcher(adviceAt(2)); command.find(); ) {
+            String words = command.group(1);
+            if (words.startsWith("remove --force n")) {
+                assertThat(stage(Kind.REMOVE, Integer.parseInt(words.replaceAll("\\D", ""))))
+                        .isEmpty();
+            } else if (words.equals("cancel")) {
+                assertThat(ask(new ClusterCommand.Cancel()).refusal()).isEmpty();
+                break;
+            } else {
+                assertThat(words).isEqualTo("commit");
+                commit();
+                break;
+            }
+        }
+        run(LONG_SECONDS);
+        assertThat(adviceAt(2)).isEmpty();
+    }
+
+    private void assertMembers(String... names) {
+        assertThat(topology().membersAndEvicted()).map(NodeId::name).containsExactly(names);
+    }
+
+    @Test
+    void in_a_network_partition_only_the_majority_mentions_a_removal_and_with_its_condition() {
+        start("aabbc", PERIOD_SECONDS);
+        for (int inMajority = 1; inMajority <= 3; inMajority++) {
+            for (int inMinority = 4; inMinority <= 5; inMinority++) {
+                cluster.cut(inMajority, inMinority);
+                cluster.cut(inMinority, inMajority);
+            }
+        }
+        run(2 * LONG_SECONDS);
+        assertThat(adviceAt(1)).contains("If n4, n5 are permanently gone, and not merely cut off, run");
+        assertThat(cluster.at(4).snapshot().ring().eviction()).isNull();
+    }
+
+    @Test
+    void a_minority_advises_no_removal_for_a_stalled_change() {
+        start("aabbc", 0);
+        transfers = false;
+        assertThat(stage(Kind.WEIGHT, 1)).isEmpty();
+        commit();
+        kill(1, 3, 4);
+        assertThat(adviceAt(2)).contains("no majority").doesNotContain("remove");
+    }
+
+    @Test
+    void two_members_that_are_due_can_be_removed() {
+        start("aabbc", PERIOD_SECONDS);
+        kill(1, 4);
+        followAdvice();
+        assertMembers("n2", "n3", "n5");
+    }
+
+    @Test
+    void an_evicted_member_can_be_removed_although_a_second_one_has_died() {
+        start("aabbc", PERIOD_SECONDS);
+        kill(1);
+        kill(4);
+        followAdvice();
+        assertMembers("n2", "n3", "n5");
+    }
+
+    @Test
+    void a_member_that_blocks_the_return_of_an_evicted_one_can_be_removed() {
+        start("aabbc", PERIOD_SECONDS);
+        kill(1);
+        kill(4);
+        cluster.restart(1);
+        run(LONG_SECONDS);
+        assertThat(adviceAt(2)).doesNotContain("--force n1");
+        followAdvice();
+        assertMembers("n1", "n2", "n3", "n5");
+    }
+
+    @Test
+    void members_that_block_a_change_can_be_removed() {
+        start("aabbc", 0);
+        cluster.kill(1);
+        kill(4);
+        assertThat(stage(Kind.WEIGHT, 3)).isEmpty();
+        commit();
+        followAdvice();
+        assertMembers("n2", "n3", "n5");
+    }
+
+    @Test
+    void the_join_of_a_node_that_has_died_can_be_cancelled() {
+        start("aabb", 0);
+        cluster.startToJoin(5, AccessKeyTable.OPEN);
+        run(3);
+        transfers = false;
+        assertThat(stage(Kind.JOIN, 5)).isEmpty();
+        commit();
+        transfers = true;
+        kill(5);
+        assertThat(topology().members()).contains(node(5));
+        followAdvice();
+        assertMembers("n1", "n2", "n3", "n4");
+    }
+
+    @Test
+    void a_reader_who_knows_more_can_delete_the_advice() {
+        String text = "a.b is down: start it. " + RemovalAdvice.sentence(List.of("a.b", "n5")) + ". Read on.";
+        assertThat(RemovalAdvice.keptOnlyIf(List.of("a.b", "n5")::equals, text)).isEqualTo(text);
+        assertThat(RemovalAdvice.keptOnlyIf(members -> false, text)).isEqualTo("a.b is down: start it. Read on.");
+    }
+}
