@@ -17,6 +17,7 @@ class PaperPage {
     private static final String INTRODUCTION = """
             # The Dynamo paper's evaluation, repeated
 
+            Following a paper's design does not guarantee its results, such as an even load on 30 nodes.
             `./gramme paper` repeats the experiments from sections 4.4 and 6 of Amazon's Dynamo paper (DeCandia et al., 2007), and
             generates this page. As in the paper, N=3 and R=W=2. The first three use real nodes that share one machine with their
             clients, so compare ratios rather than milliseconds. The rest are simulated with Gramme's own ring and versioning code.
