@@ -1,4 +1,4 @@
-# ./gramme seeds [--first SEED] [--count NUMBER] [--scenario NAME] [--replay SEED] [--branches]
+# ./gramme seeds [--first SEED] [--count NUMBER] [--scenario NAME] [--replay SEED] [--shrink SEED] [--branches]
 # shellcheck shell=bash disable=SC2154 # The launcher loads this file, and sets its variables.
 load maven
 

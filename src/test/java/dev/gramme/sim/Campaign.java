@@ -3,8 +3,17 @@ package dev.gramme.sim;
 import dev.gramme.sim.branches.BranchMeasurement;
 import dev.gramme.sim.history.Tally;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -17,6 +26,14 @@ import picocli.CommandLine.Spec;
 /** {@code ./gramme seeds}: runs many simulations in one JVM, which warms up only once. */
 @Command(name = "./gramme seeds", description = "Run seeds of the simulator on all cores.", sortOptions = false)
 public final class Campaign implements Callable<Integer> {
+    private record Result(Simulation.Verdict verdict, long cpuNanos) {
+        static Result of(Supplier<Simulation.Verdict> run) {
+            ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+            long before = threads.getCurrentThreadCpuTime();
+            return new Result(run.get(), threads.getCurrentThreadCpuTime() - before);
+        }
+    }
+
     @Option(names = "--first", paramLabel = "SEED", description = "The first seed (default: a new one).")
     private long first = System.currentTimeMillis();
 
@@ -31,6 +48,12 @@ public final class Campaign implements Callable<Integer> {
 
     @Option(names = "--replay", paramLabel = "SEED", description = "Run only this seed, and print every event.")
     private @Nullable Long replayed;
+
+    @Option(
+            names = "--shrink",
+            paramLabel = "SEED",
+            description = "Reduce this failing seed to the faults and clients that matter.")
+    private @Nullable Long shrunk;
 
     @Option(names = "--branches", description = "Report the branches of the protocol that seeds and unit tests take.")
     private boolean measuresBranches;
@@ -50,8 +73,11 @@ public final class Campaign implements Callable<Integer> {
         if (count < 1) {
             throw new ParameterException(spec.commandLine(), "--count must be at least 1");
         }
+        if (shrunk != null) {
+            return shrink(shrunk);
+        }
         if (!measuresBranches) {
-            return report(replayed == null ? runAll(() -> {}) : List.of(replay(replayed)));
+            return report(replayed == null ? runAll(() -> {}) : List.of(Result.of(() -> replay(replayed))));
         }
         if (replayed != null) {
             throw new ParameterException(
@@ -64,28 +90,53 @@ public final class Campaign implements Callable<Integer> {
         return testsPass ? status : 1;
     }
 
-    private static int report(List<Simulation.Verdict> verdicts) {
-        Tally tally = new Tally();
-        verdicts.forEach(verdict -> tally.add(verdict.tally()));
-        System.out.println(tally);
-        List<Long> failed = verdicts.stream()
-                .filter(verdict -> !verdict.findings().isEmpty())
-                .map(Simulation.Verdict::seed)
-                .toList();
-        System.out.println(failed.isEmpty() ? "PASSED" : "FAILED: " + failed);
+    private int report(List<Result> results) {
+        Map<Boolean, List<Result>> bySize = results.stream()
+                .collect(Collectors.partitioningBy(
+                        result -> Swarm.isSmall(scenarioOf(result.verdict().seed()))));
+        printTally("small", bySize.get(true));
+        printTally("large", bySize.get(false));
+        SortedMap<String, List<Long>> failed = new TreeMap<>();
+        for (Result result : results) {
+            Simulation.Verdict verdict = result.verdict();
+            if (!verdict.findings().isEmpty()) {
+                failed.computeIfAbsent(verdict.failure(), first -> new ArrayList<>())
+                        .add(verdict.seed());
+            }
+        }
+        failed.forEach((checker, seeds) -> System.out.println("FAILED " + checker + ": " + seeds));
+        System.out.println(failed.isEmpty() ? "PASSED" : "To find what matters: ./gramme seeds --shrink SEED");
         return failed.isEmpty() ? 0 : 1;
     }
 
-    private List<Simulation.Verdict> runAll(Runnable afterEach) {
+    private static void printTally(String size, List<Result> results) {
+        if (results.isEmpty()) {
+            return;
+        }
+        Tally tally = new Tally();
+        results.forEach(result -> tally.add(result.verdict().tally()));
+        long cpuMillis = results.stream().mapToLong(Result::cpuNanos).sum() / results.size() / 1_000_000;
+        System.out.println(
+                "\n" + results.size() + " " + size + " seeds, with " + cpuMillis + " ms of CPU time each:\n" + tally);
+    }
+
+    private List<Result> runAll(Runnable afterEach) {
         List<Runs.Run> runs = LongStream.range(first, first + count)
                 .mapToObj(seed -> new Runs.Run(seed, scenarioOf(seed)))
                 .toList();
         System.out.println("Running " + count + " seeds from " + first);
         return Runs.onAllCores("seeds", runs, run -> {
-            Simulation.Verdict verdict = run.verdict();
+            Result result = Result.of(run::verdict);
             afterEach.run();
-            return verdict;
+            return result;
         });
+    }
+
+    private int shrink(long seed) {
+        Optional<Simulation.Verdict> smallest =
+                new Shrinker(Tampering.NONE, System.out::println).shrink(seed, scenarioOf(seed));
+        System.out.println(smallest.map(Simulation.Verdict::report).orElse("Seed " + seed + " passes."));
+        return smallest.isEmpty() ? 0 : 1;
     }
 
     private Simulation.Verdict replay(long seed) {

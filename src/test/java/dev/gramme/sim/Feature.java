@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import java.util.List;
 import java.util.Set;
 
 /** Something that a scenario can have in addition to its faults and its {@link Workload}. Any seed can draw any. */
@@ -12,6 +13,10 @@ public enum Feature {
     RARE_TICKS,
     /** The ring has 16 partitions, unless the cluster is wide. This saves CPU time. */
     FEW_PARTITIONS,
+    /** Each workload has half as many clients. This saves CPU time. */
+    FEW_CLIENTS,
+    /** No backups are scheduled during the faults. This saves CPU time. */
+    NO_BACKUPS,
     /** Queues are so short that nodes refuse requests as overloaded. */
     TINY_QUEUES,
     /** Keys forget their writes within a run. */
@@ -44,6 +49,9 @@ public enum Feature {
     INDEXES,
     /** One bucket has a change stream. */
     STREAMS;
+
+    /** These make a run cheaper, whereas all others add something to it. */
+    static final List<Feature> SAVINGS = List.of(RARE_TICKS, FEW_PARTITIONS, FEW_CLIENTS, NO_BACKUPS);
 
     /** Returns the features without which this one can't run. */
     Set<Feature> needs() {

@@ -31,6 +31,9 @@ public record Scenario(
     record Range(int low, int high) {}
 
     private static final String PLUS = " + ";
+    private static final String MINUS = " - ";
+    private static final String NODES = " nodes";
+    private static final String SECONDS = " seconds";
 
     public Scenario {
         features = union(features, workload.needs());
@@ -63,6 +66,48 @@ public record Scenario(
                         .withFaultSeconds(Math.max(faultSeconds, Swarm.secondsFor(fault)));
     }
 
+    /** Removes a feature, unless the workload or another feature needs it. */
+    Scenario minus(Feature feature) {
+        if (wasAdded(feature)) {
+            return withoutAddition(feature);
+        }
+        Set<Feature> rest = new TreeSet<>(features);
+        rest.remove(feature);
+        Scenario less = new Scenario(
+                name + MINUS + feature, nodes, replicas, faults, intervalMillis, faultSeconds, rest, workload);
+        return less.features.equals(features) ? this : less;
+    }
+
+    Scenario minus(Fault fault) {
+        if (wasAdded(fault)) {
+            return withoutAddition(fault);
+        }
+        Set<Fault> rest = new TreeSet<>(faults);
+        return rest.remove(fault) ? renamed(name + MINUS + fault, rest) : this;
+    }
+
+    private boolean wasAdded(Enum<?> part) {
+        return (name + " ").contains(PLUS + part + " ");
+    }
+
+    private Scenario withoutAddition(Enum<?> part) {
+        return named((name + " ").replace(PLUS + part + " ", " ").strip());
+    }
+
+    /** Fixes the number of nodes at the start, also in the name. */
+    Scenario onNodes(int count) {
+        return nodes.equals(new Range(count, count))
+                ? this
+                : withNodes(count, count).renamed(name + PLUS + count + NODES, faults);
+    }
+
+    /** Sets the time of the faults, also in the name. */
+    Scenario lasting(int seconds) {
+        return seconds == faultSeconds
+                ? this
+                : withFaultSeconds(seconds).renamed(name + PLUS + seconds + SECONDS, faults);
+    }
+
     private Scenario renamed(String newName, Set<Fault> newFaults) {
         return new Scenario(newName, nodes, replicas, newFaults, intervalMillis, faultSeconds, features, workload);
     }
@@ -79,6 +124,11 @@ public record Scenario(
 
     public boolean has(Fault fault) {
         return faults.contains(fault);
+    }
+
+    /** Returns the number of clients for a workload that usually has this many. */
+    public int clients(int usual) {
+        return has(Feature.FEW_CLIENTS) ? (usual + 1) / 2 : usual;
     }
 
     /** Returns the number of sites: two with three owners each if N is 6, else one for each owner. */
@@ -116,20 +166,33 @@ public record Scenario(
         return intervalMillis == 0 ? 0 : 2 * intervalMillis * Timeline.MILLI + Timeline.SECOND / 2;
     }
 
-    /** Finds a scenario by its name, to which features and faults may be added: "crashes + STRONG_KEYS + DROP". */
+    /**
+     * Finds a scenario by its name, which may go on with changes: "crashes + STRONG_KEYS - CRASH + 3 nodes + 6 seconds".
+     */
     public static Scenario named(String name) {
-        int plus = name.lastIndexOf(PLUS);
-        if (plus >= 0) {
-            Scenario rest = named(name.substring(0, plus));
-            String last = name.substring(plus + PLUS.length());
-            boolean isFeature = Stream.of(Feature.values())
-                    .anyMatch(feature -> feature.name().equals(last));
-            return isFeature ? rest.plus(Feature.valueOf(last)) : rest.plus(Fault.valueOf(last));
+        int last = Math.max(name.lastIndexOf(PLUS), name.lastIndexOf(MINUS));
+        if (last >= 0) {
+            return named(name.substring(0, last))
+                    .changed(name.startsWith(PLUS, last), name.substring(last + PLUS.length()));
         }
         return all().stream()
                 .filter(s -> s.name.equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no scenario is called '" + name + "'"));
+    }
+
+    private Scenario changed(boolean isAdded, String what) {
+        String number = what.split(" ")[0];
+        if (isAdded && what.endsWith(NODES)) {
+            return onNodes(Integer.parseInt(number));
+        }
+        if (isAdded && what.endsWith(SECONDS)) {
+            return lasting(Integer.parseInt(number));
+        }
+        if (Stream.of(Feature.values()).anyMatch(feature -> feature.name().equals(what))) {
+            return isAdded ? plus(Feature.valueOf(what)) : minus(Feature.valueOf(what));
+        }
+        return isAdded ? plus(Fault.valueOf(what)) : minus(Fault.valueOf(what));
     }
 
     static Scenario of(String name, Fault... faults) {

@@ -50,6 +50,7 @@ public final class Simulation {
     private static final long WARM_UP_NANOS = 3 * Timeline.SECOND;
     private static final long DRAIN_NANOS = 6 * Timeline.SECOND;
     private static final long SETTLE_NANOS = Timeline.SECOND;
+    private static final String CRASH = "a node or the simulator failed at ";
     private static final int MAX_FINDINGS = 6;
     private static final int MAX_REBUILD_SECONDS = 20;
     private static final int GROWN_NODES = 5;
@@ -79,6 +80,15 @@ public final class Simulation {
             Map<MetricEvent, Long> metricEvents,
             Map<RareCase, Long> rareCases,
             Tally tally) {
+        /** Returns the checker of the first finding, or the exception that ended the run; empty if the run passed. */
+        public String failure() {
+            if (findings.isEmpty()) {
+                return "";
+            }
+            String[] parts = findings.getFirst().split("[:\n]");
+            return parts[0].startsWith(CRASH) ? parts[1].strip() : parts[0];
+        }
+
         /** Describes the findings and how to reproduce them, for a failed test. */
         public String report() {
             return "seed " + seed + " (" + scenario + ", faults " + faults + "):\n  " + String.join("\n  ", findings)
@@ -116,7 +126,7 @@ public final class Simulation {
             simulation.runPhases(awaited);
         } catch (RuntimeException e) {
             String at = History.seconds(simulation.cluster.timeline().nowNanos());
-            simulation.findings.addFirst("a node or the simulator failed at " + at + ": " + e + stack(e));
+            simulation.findings.addFirst(CRASH + at + ": " + e + stack(e));
             simulation.report(
                     DotsAreUnique.class, simulation.cluster.history().ledger().duplicateDots());
         }
@@ -130,7 +140,9 @@ public final class Simulation {
         awaitCompletePartitions();
         AgingClient.run(cluster);
         Traffic traffic = new Traffic(cluster, streamed, this::report);
-        cluster.backups().begin();
+        if (!cluster.scenario().has(Feature.NO_BACKUPS)) {
+            cluster.backups().begin();
+        }
         cluster.reachableQuorums().begin();
         traffic.begin();
         ReplicaChanges replicaChanges = new ReplicaChanges(cluster, faultInjector.ringChanges());

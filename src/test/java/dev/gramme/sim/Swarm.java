@@ -8,14 +8,37 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
  * Draws what a seed runs: any named scenario, plus a random subset of the features and of the faults (Groce et al.
- * 2012, "Swarm Testing"). Most seeds add only a few, because many faults at once let hardly any request succeed.
+ * 2012, "Swarm Testing"). Four in five seeds are small, because they cost less, and because many faults at once let
+ * hardly any request succeed.
  */
 public final class Swarm {
+    private static final double SMALL_SHARE = 0.8;
+
+    /** A small seed adds faults only up to this number. Its named scenario may have more. */
+    private static final int MAX_SMALL_FAULTS = 3;
+
+    /**
+     * The shares of the features that are no workloads. Limits cost no CPU time, so seeds draw them often. Tiny queues
+     * are rare, since they refuse most requests.
+     */
+    private static final Map<Feature, Double> OWN_SHARES = Map.of(
+            Feature.SLOW_READS, 0.4,
+            Feature.SHORT_MEMORIES, 0.4,
+            Feature.SMALL_PAGES, 0.4,
+            Feature.LATE_TIMERS, 0.6,
+            Feature.STEADY_CLIENT, 0.9,
+            Feature.RARE_TICKS, 0.8,
+            Feature.FEW_PARTITIONS, 0.8,
+            Feature.TINY_QUEUES, 0.04,
+            Feature.FEW_CLIENTS, 0.0,
+            Feature.NO_BACKUPS, 0.0);
+
     private static final List<Double> FEATURE_SHARES = List.of(0.05, 0.15, 0.35);
     private static final List<Double> FAULT_SHARES = List.of(0.02, 0.04, 0.08, 0.16);
 
@@ -95,33 +118,57 @@ public final class Swarm {
         if (scenario.equals(MemberScenarios.WIDE) && dice.chance(0.8)) {
             scenario = dice.pick(Scenario.all());
         }
+        boolean isSmall = dice.fork("size").chance(SMALL_SHARE) && !scenario.equals(MemberScenarios.WIDE);
+        if (isSmall) {
+            scenario = small(scenario, dice.fork("small"));
+        }
         double featureShare = dice.pick(FEATURE_SHARES);
         double faultShare = dice.pick(FAULT_SHARES);
-        for (Feature feature : Feature.values()) {
-            if (dice.fork("feature " + feature).chance(share(feature, featureShare))) {
-                scenario = scenario.plus(feature);
-            }
+        for (Feature feature : drawFeatures(dice, featureShare, isSmall)) {
+            scenario = scenario.plus(feature);
         }
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         faults.removeIf(fault -> !dice.fork("fault " + fault)
                 .chance(fault == Fault.ROLLING_UPGRADE || fault == Fault.DEAD_MEMBER ? 0.15 : faultShare));
         dice.shuffle(faults);
         for (Fault fault : faults) {
-            scenario = fits(fault, scenario) ? scenario.plus(fault) : scenario;
+            boolean hasRoom = !isSmall || scenario.faults().size() < MAX_SMALL_FAULTS;
+            scenario = hasRoom && fits(fault, scenario) ? scenario.plus(fault) : scenario;
         }
         return scenario;
     }
 
-    /** Limits cost no CPU time, so seeds draw them often. Tiny queues are rare, since they refuse most requests. */
-    private static double share(Feature feature, double usual) {
-        return switch (feature) {
-            case SLOW_READS, SHORT_MEMORIES, SMALL_PAGES -> 0.4;
-            case LATE_TIMERS -> 0.6;
-            case STEADY_CLIENT -> 0.9;
-            case RARE_TICKS, FEW_PARTITIONS -> 0.8;
-            case TINY_QUEUES -> 0.04;
-            default -> usual;
-        };
+    static boolean isSmall(Scenario scenario) {
+        return scenario.has(Feature.FEW_CLIENTS);
+    }
+
+    /** Gives the scenario its fewest nodes and clients. Most users run three nodes, so it often gets just those. */
+    private static Scenario small(Scenario named, Randomness dice) {
+        Scenario three = named.onNodes(3);
+        boolean suitsThree = named.replicas() == 3
+                && named.nodes().equals(new Scenario.Range(4, 6))
+                && named.faults().stream()
+                        .allMatch(fault -> !RING_CHANGES.contains(fault) && fits(fault, three.minus(fault)));
+        Scenario small = suitsThree && dice.chance(0.5)
+                ? three
+                : named.onNodes(named.nodes().low());
+        small = small.plus(Feature.FEW_CLIENTS).plus(Feature.RARE_TICKS).plus(Feature.FEW_PARTITIONS);
+        return dice.chance(0.75) ? small.plus(Feature.NO_BACKUPS) : small;
+    }
+
+    /** A small seed gets at most one further workload. */
+    private static List<Feature> drawFeatures(Randomness dice, double usualShare, boolean isSmall) {
+        List<Feature> drawn = new ArrayList<>(List.of(Feature.values()));
+        drawn.removeIf(
+                feature -> !dice.fork("feature " + feature).chance(OWN_SHARES.getOrDefault(feature, usualShare)));
+        List<Feature> workloads = drawn.stream()
+                .filter(feature -> !OWN_SHARES.containsKey(feature))
+                .toList();
+        if (isSmall && !workloads.isEmpty()) {
+            Feature kept = dice.fork("workload").pick(workloads);
+            drawn.removeIf(feature -> feature != kept && workloads.contains(feature));
+        }
+        return drawn;
     }
 
     private static boolean fits(Fault fault, Scenario scenario) {
@@ -186,7 +233,8 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, LATE_TIMERS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS ->
                 Formats.FIRST;
-            case RARE_TICKS, FEW_PARTITIONS, STRICT_BUCKETS, AGED_KEYS, STEADY_CLIENT -> Formats.FIRST;
+            case RARE_TICKS, FEW_PARTITIONS, FEW_CLIENTS, NO_BACKUPS, STRICT_BUCKETS, AGED_KEYS, STEADY_CLIENT ->
+                Formats.FIRST;
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;

@@ -88,7 +88,7 @@ final class Traffic {
     }
 
     void begin() {
-        for (int i = 0; i < cluster.workload().clients(); i++) {
+        for (int i = 0; i < cluster.scenario().clients(cluster.workload().clients()); i++) {
             Client client = new Client(cluster, i + 1);
             clients.add(client);
             client.begin();

@@ -80,7 +80,11 @@ public final class BankClient {
     }
 
     public void begin() {
-        IntStream.range(0, isMain ? 5 : cluster.scenario().has(Feature.TRANSACTIONS) ? 2 : 0)
+        IntStream.range(
+                        0,
+                        isMain
+                                ? cluster.scenario().clients(5)
+                                : cluster.scenario().has(Feature.TRANSACTIONS) ? 2 : 0)
                 .forEach(client -> next());
     }
 

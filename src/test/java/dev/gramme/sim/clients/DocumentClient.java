@@ -104,7 +104,7 @@ public final class DocumentClient {
         boolean isMain = cluster.workload().equals(Workload.DOCUMENTS)
                 || cluster.workload().equals(Workload.LISTS);
         int clients = isMain ? 5 : cluster.scenario().has(Feature.DOCUMENTS) ? 2 : 0;
-        return IntStream.rangeClosed(1, clients)
+        return IntStream.rangeClosed(1, cluster.scenario().clients(clients))
                 .mapToObj(number -> new DocumentClient(cluster, number, isMain ? 4 : 2))
                 .toList();
     }

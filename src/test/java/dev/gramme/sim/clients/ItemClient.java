@@ -82,7 +82,11 @@ public final class ItemClient {
 
     /** Returns the clients of a simulation. */
     public static List<ItemClient> of(SimCluster cluster) {
-        return IntStream.rangeClosed(1, cluster.scenario().has(Feature.ITEMS) ? CLIENTS : 0)
+        return IntStream.rangeClosed(
+                        1,
+                        cluster.scenario().has(Feature.ITEMS)
+                                ? cluster.scenario().clients(CLIENTS)
+                                : 0)
                 .mapToObj(number -> new ItemClient(cluster, "i" + number))
                 .toList();
     }

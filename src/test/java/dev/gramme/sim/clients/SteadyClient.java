@@ -52,7 +52,8 @@ public final class SteadyClient {
                     requests.put(writer, cluster.history().write(NAME, key, false, past, 0), options, ignored -> {}));
         }));
         if (cluster.timeline().nowNanos() < endNanos) {
-            cluster.timeline().after(INTERVAL_NANOS, () -> update(turn + 1));
+            int slowdown = cluster.scenario().has(Feature.FEW_CLIENTS) ? 2 : 1;
+            cluster.timeline().after(slowdown * INTERVAL_NANOS, () -> update(turn + 1));
         }
     }
 

@@ -105,7 +105,7 @@ public final class StrongClient {
     public static List<StrongClient> of(SimCluster cluster) {
         boolean isMain = cluster.workload().equals(Workload.STRONG);
         int clients = isMain ? 6 : cluster.scenario().has(Feature.STRONG_KEYS) ? 3 : 0;
-        return IntStream.rangeClosed(1, clients)
+        return IntStream.rangeClosed(1, cluster.scenario().clients(clients))
                 .mapToObj(number -> new StrongClient(cluster, "s" + number, (isMain ? 40 : 150) * Timeline.MILLI))
                 .toList();
     }
