@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Records the fixtures of the version below from a built checkout of it, and names that checkout's commit as the release
-# in docs/operate/upgrade.md. It also removes "not released yet" from CHANGELOG.md.
+# in docs/internals/formats.md. It also removes "not released yet" from CHANGELOG.md and docs/operate/upgrade.md.
 #
 #   git worktree add --detach ../released COMMIT && ../released/gramme --version     # builds it
 #   src/test/resources/released/make.sh ../released
@@ -18,7 +18,7 @@ version=0.8.0
 released=$(cd "$1" && pwd)
 fixtures=$(cd "$(dirname "$0")" && pwd)/$version
 root=$(cd "$(dirname "$0")/../../../.." && pwd)
-upgrade_page=$root/docs/operate/upgrade.md
+formats_page=$root/docs/internals/formats.md
 commit=$(git -C "$released" rev-parse --short=8 HEAD)
 work=$(mktemp -d)
 out=$work/fixtures
@@ -499,7 +499,7 @@ rm -rf "$fixtures"
 mv "$out" "$fixtures"
 mv "$work/gramme-$version-client-npm.tgz" "$fixtures/../typescript/$version.tgz"
 mv "$work"/gramme_client-*.whl "$fixtures/../python/$version.whl"
-sed -i -E "/^## Version ${version%.0}$/,+2 s/^(This version is not released yet|Commit \w+)/Commit $commit/" "$upgrade_page"
-sed -i '/^This version is not released yet[.]$/,+1 d' "$root/CHANGELOG.md"
-grep -q "^Commit $commit" "$upgrade_page" || fail "the fixtures are recorded, but upgrade.md has no place for $commit"
+sed -i -E "s/^([|] ${version%.0} ([|] [0-9]+ )+[|]) \w+ [|]$/\1 $commit |/" "$formats_page"
+sed -i '/^This version is not released yet[.]$/,+1 d' "$root/CHANGELOG.md" "$root/docs/operate/upgrade.md"
+grep -q "| $commit |" "$formats_page" || fail "the fixtures are recorded, but formats.md has no place for $commit"
 rm -r "$work"
