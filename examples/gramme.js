@@ -1,5 +1,10 @@
 // Asks a Gramme cluster with failover. All attempts of a write have the same idempotency key, so it is applied once.
 // This is a single file to copy. The package gramme-client does much more: see docs/develop/typescript-client.md.
+//
+// A call returns the response if the request succeeds, if the key is missing (404), or if it has siblings (300).
+// Otherwise it throws a GrammeError. A response's `unconfirmed` is true if the node could not reach the key's owners.
+// Prefer PATCH to reading and writing back: a PUT replaces the expiry and the metadata, and JavaScript rounds numbers
+// with more than 15 digits.
 
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
