@@ -167,7 +167,7 @@ public record Scenario(
     }
 
     /**
-     * Finds a scenario by its name, which may go on with changes: "crashes + STRONG_KEYS - CRASH + 3 nodes + 6 seconds".
+     * Finds a scenario by its name, which may go on with changes: "crashes + ITEMS - CRASH + 3 nodes + 6 seconds".
      */
     public static Scenario named(String name) {
         int last = Math.max(name.lastIndexOf(PLUS), name.lastIndexOf(MINUS));

@@ -10,8 +10,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
 /**
- * Reduces a failing run by dropping one fault, workload, node or half of the time after another, for as long as the same
- * checker still fails.
+ * Reduces a failing run by dropping one fault, workload, node or half of the time after another, for as long as the
+ * same checker still fails.
  */
 final class Shrinker {
     /** A step changes the timing of all that remains, which can hide the bug from one seed. */
