@@ -1496,10 +1496,11 @@ paths:
     post:
       tags: [backup]
       operationId: reportBackup
-      summary: Report a complete backup
-      description: "`gramme backup` tells each member when it has completed a backup. This resets the metric `gramme_backup_age_seconds`."
+      summary: Report a backup
+      description: "`gramme backup` tells each member when a backup has ended. A complete one resets the metric `gramme_backup_age_seconds`."
       parameters:
         - {name: overdueAfter, in: query, required: true, schema: {type: integer, minimum: 1}, description: The seconds after which the next backup is overdue., example: 93600}
+        - {name: failed, in: query, schema: {type: boolean, default: false}, description: Whether the backup failed or is incomplete. The doctor then warns.}
       responses:
         "200": {description: The node has noted the backup., content: {application/json: {schema: {$ref: "#/components/schemas/LastBackup"}, example: {ageSeconds: 0, overdueAfterSeconds: 93600}}}}
         "400": {$ref: "#/components/responses/bad"}

@@ -9,61 +9,79 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers when the last complete backup ended, so that the metrics and {@code gramme doctor} can warn when the next
- * one is overdue. Backups are run from outside the node, which only hears that one has completed. The time is kept in
+ * one is overdue. Backups are run from outside the node, which only hears that one has ended. The time is kept in
  * the file {@code last-backup} of the data directory. Thread-safe.
  */
 final class BackupAge {
     private static final System.Logger LOG = System.getLogger(BackupAge.class.getName());
 
-    private record Report(long endedSeconds, long overdueAfterSeconds) {}
+    private record Report(long endedSeconds, long overdueAfterSeconds) {
+        static @Nullable Report parse(List<String> lines, int index) {
+            String[] fields = (index < lines.size() ? lines.get(index) : "").split(" ", -1);
+            return fields.length == 2 ? new Report(Long.parseLong(fields[0]), Long.parseLong(fields[1])) : null;
+        }
+
+        static String line(@Nullable Report report) {
+            return report == null ? "\n" : report.endedSeconds + " " + report.overdueAfterSeconds + "\n";
+        }
+
+        LastBackup aged() {
+            return new LastBackup(Math.max(0, Instant.now().getEpochSecond() - endedSeconds), overdueAfterSeconds);
+        }
+    }
 
     private final SmallFile file;
     private final Vertx vertx;
-    private volatile @Nullable Report report;
+    private volatile @Nullable Report complete;
+    private volatile @Nullable Report failed;
 
     BackupAge(SmallFile file, Vertx vertx) {
         this.file = file;
         this.vertx = vertx;
         try {
-            String[] fields =
-                    Files.readString(file.path()).lines().findFirst().orElse("").split(" ", -1);
-            report = fields.length == 2 ? new Report(Long.parseLong(fields[0]), Long.parseLong(fields[1])) : null;
+            List<String> lines = Files.readString(file.path()).lines().toList();
+            complete = Report.parse(lines, 0);
+            failed = Report.parse(lines, 1);
         } catch (IOException | NumberFormatException missingOrDamaged) {
             // The next backup reports again.
         }
     }
 
-    Uni<LastBackup> completed(long overdueAfterSeconds) {
+    Uni<LastBackup> ended(boolean isComplete, long overdueAfterSeconds) {
         Report now = new Report(Instant.now().getEpochSecond(), overdueAfterSeconds);
-        report = now;
+        complete = isComplete ? now : complete;
+        failed = isComplete ? null : now;
         return Uni.createFrom()
-                .completionStage(() -> vertx.executeBlocking(Executors.callable(() -> save(now)))
-                        .toCompletionStage())
+                .completionStage(() ->
+                        vertx.executeBlocking(Executors.callable(this::save)).toCompletionStage())
                 .replaceWith(new LastBackup(0, overdueAfterSeconds));
     }
 
-    private void save(Report saved) {
+    /** A failure goes into the second line, because versions before 0.9 read only the first. */
+    private void save() {
         try {
-            file.write(Bytes.utf8(saved.endedSeconds + " " + saved.overdueAfterSeconds + "\n")
-                    .array());
+            file.write(Bytes.utf8(Report.line(complete) + Report.line(failed)).array());
         } catch (IOException e) {
             LOG.log(System.Logger.Level.WARNING, "can''t save the time of the last backup: {0}", e.toString());
         }
     }
 
-    /** Null if no backup has been reported to this node. */
+    /** Null if no complete backup has been reported to this node. */
     @Nullable
     LastBackup last() {
-        Report known = report;
-        return known == null
-                ? null
-                : new LastBackup(
-                        Math.max(0, Instant.now().getEpochSecond() - known.endedSeconds), known.overdueAfterSeconds);
+        return complete instanceof Report known ? known.aged() : null;
+    }
+
+    /** Null unless the latest report was of a backup that failed or was incomplete. */
+    @Nullable
+    LastBackup lastFailed() {
+        return failed instanceof Report known ? known.aged() : null;
     }
 
     void register(NodeMetrics metrics) {

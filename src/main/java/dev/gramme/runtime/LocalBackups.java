@@ -81,8 +81,8 @@ final class LocalBackups implements Backups {
     }
 
     @Override
-    public Uni<LastBackup> completed(long overdueAfterSeconds) {
-        return age.completed(overdueAfterSeconds);
+    public Uni<LastBackup> ended(boolean isComplete, long overdueAfterSeconds) {
+        return age.ended(isComplete, overdueAfterSeconds);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jboss.logging.Logger;
 
 /** Stores the marks by which a node detects that its disk was rolled back, and reports a rollback to the operator. */
@@ -23,6 +24,7 @@ final class PersistedMarks {
     private final NodeStorage storage;
     private volatile long foundNanos;
     private volatile String report = "";
+    private volatile OptionalLong emptyStartNanos = OptionalLong.empty();
     private boolean isFailing;
 
     PersistedMarks(NodeId self, NodeStorage storage) {
@@ -52,6 +54,7 @@ final class PersistedMarks {
                 isRebuilding = true;
             }
             if (write.isWiped()) {
+                reportEmptyStart();
                 storage.incompletePartitions().markAllDamaged();
                 isRebuilding = true;
             }
@@ -70,13 +73,30 @@ final class PersistedMarks {
     private void report(NodeId witness) {
         boolean isNews = rollback().isEmpty();
         foundNanos = System.nanoTime();
-        report = "the disk of " + self + " was rolled back, probably to a snapshot: " + witness
+        report = "the disk of " + self + " was rolled back: " + witness
                 + " has seen a later state of it. The node rebuilds its partitions from the other owners, so start any"
                 + " that are down. If several disks were rolled back, writes since the snapshots may be lost: restore"
                 + " a newer backup if there is one";
         if (isNews) {
             LOG.warn(report);
         }
+    }
+
+    private void reportEmptyStart() {
+        if (emptyStartNanos.isEmpty()) {
+            emptyStartNanos = OptionalLong.of(System.nanoTime());
+            emptyStart().ifPresent(LOG::warn);
+        }
+    }
+
+    /** Describes a recent start on an empty directory of a member that has had data, and the remedy. */
+    Optional<String> emptyStart() {
+        return emptyStartNanos.stream().anyMatch(nanos -> System.nanoTime() - nanos < REPORTED_FOR.toNanos())
+                ? Optional.of(self + " started on an empty data directory, although other members remember an earlier"
+                        + " one, and copies its partitions from them. If you have replaced its disk, there is nothing to"
+                        + " do. If its volume is missing, wait until all other members are up, then stop it, mount the"
+                        + " volume and start it again")
+                : Optional.empty();
     }
 
     /** Describes a recent rollback and its remedy. */

@@ -107,6 +107,13 @@ final class ProblemSources {
         return problems;
     }
 
+    /** Adds what is worth a look, but fails no health check: an empty directory is also how a disk is replaced. */
+    List<NodeProblem> forDoctor() {
+        List<NodeProblem> problems = problems();
+        environment.marks().emptyStart().map(Rule.EMPTY_DIRECTORY::problem).ifPresent(problems::add);
+        return problems;
+    }
+
     private List<String> whyNoRing(RingStatus ring) {
         List<String> reasons = new ArrayList<>(ring.waitingFor());
         environment.bridge().transport().contacts().values().stream()

@@ -205,7 +205,7 @@ final class RunningNode {
     }
 
     private NodeFacts facts() {
-        List<NodeProblem> problems = parts.problemSources.problems();
+        List<NodeProblem> problems = parts.problemSources.forDoctor();
         return NodeFacts.read(
                 parts.storage,
                 parts.environment.now().wallMillis(),
@@ -214,6 +214,8 @@ final class RunningNode {
                 parts.antiEntropy.purges(),
                 problems,
                 parts.backupAge.last(),
+                parts.backupAge.lastFailed(),
+                isFirstRun(),
                 parts.vitals);
     }
 

@@ -7,6 +7,7 @@ import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,11 +16,16 @@ class LastBackupFileTest {
     void a_node_remembers_the_last_backup_after_a_restart(@TempDir Path directory) {
         Vertx vertx = Vertx.vertx();
         try (NodeStorage storage = Fixture.openOnePartition(directory)) {
-            new BackupAge(storage.lastBackupFile(), vertx)
-                    .completed(600)
-                    .await()
-                    .indefinitely();
-            assertThat(new BackupAge(storage.lastBackupFile(), vertx).last())
+            Supplier<BackupAge> restarted = () -> new BackupAge(storage.lastBackupFile(), vertx);
+            restarted.get().ended(false, 60).await().indefinitely();
+            assertThat(restarted.get().last()).isNull();
+            assertThat(restarted.get().lastFailed()).isNotNull();
+
+            restarted.get().ended(true, 600).await().indefinitely();
+            assertThat(restarted.get().lastFailed()).isNull();
+
+            restarted.get().ended(false, 60).await().indefinitely();
+            assertThat(restarted.get().last())
                     .extracting(LastBackup::overdueAfterSeconds)
                     .isEqualTo(600L);
         } finally {

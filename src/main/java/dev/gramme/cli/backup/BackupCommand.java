@@ -156,15 +156,12 @@ public final class BackupCommand extends ClientCommand {
 
     private int backUp(Archive archive) throws IOException, InterruptedException {
         BackupRun run = new BackupRun(restClient, archive, nodeAlone, concurrency, InstantSource.system());
-        try (Location.Lock lock = archive.location().tryLock()) {
+        try (Location.Lock lock = tryLock(archive, run)) {
             if (lock == null) {
                 throw new IOException("another backup is writing to " + to + ". Wait until it has finished");
             }
-            BackupRun.Outcome outcome = run.run(lock, consistent, full);
+            BackupRun.Outcome outcome = runAndReport(run, lock);
             Manifest manifest = outcome.manifest();
-            if (manifest.isComplete() && !nodeAlone) {
-                run.report(overdueAfter(manifest));
-            }
             print(outcome, manifest.isComplete() && keep != null ? prune(archive, lock, manifest, keep) : List.of());
             return manifest.isComplete() && manifest.content().consistent() == consistent
                     ? ExitStatus.OK
@@ -172,11 +169,40 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    private Duration overdueAfter(Manifest manifest) {
+    /** This is the first write, so it is where expired credentials or a missing mount show. */
+    private Location.@Nullable Lock tryLock(Archive archive, BackupRun run) throws IOException {
+        try {
+            return archive.location().tryLock();
+        } catch (IOException | UncheckedIOException e) {
+            report(run, /* isComplete= */ false, Duration.ZERO);
+            throw e;
+        }
+    }
+
+    private void report(BackupRun run, boolean isComplete, Duration took) {
+        if (!nodeAlone) {
+            run.report(isComplete, overdueAfter(took));
+        }
+    }
+
+    private BackupRun.Outcome runAndReport(BackupRun run, Location.Lock lock) throws IOException, InterruptedException {
+        Duration took = Duration.ZERO;
+        boolean isComplete = false;
+        try {
+            BackupRun.Outcome outcome = run.run(lock, consistent, full);
+            Manifest manifest = outcome.manifest();
+            took = Duration.between(Instant.parse(manifest.content().began()), manifest.ended());
+            isComplete = manifest.isComplete();
+            return outcome;
+        } finally {
+            report(run, isComplete, took);
+        }
+    }
+
+    private Duration overdueAfter(Duration took) {
         if (overdueAfter != null || every == null) {
             return Objects.requireNonNullElse(overdueAfter, DEFAULT_OVERDUE);
         }
-        Duration took = Duration.between(Instant.parse(manifest.content().began()), manifest.ended());
         return (took.compareTo(every) > 0 ? took : every).multipliedBy(INTERVALS_UNTIL_OVERDUE);
     }
 

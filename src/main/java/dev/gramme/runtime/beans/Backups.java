@@ -55,6 +55,6 @@ public interface Backups {
      */
     Uni<SnapshotReply> snapshot(long id, SnapshotStep step);
 
-    /** Notes that a backup of the cluster has just been completed. */
-    Uni<LastBackup> completed(long overdueAfterSeconds);
+    /** Notes that a backup of the cluster has just ended. */
+    Uni<LastBackup> ended(boolean isComplete, long overdueAfterSeconds);
 }

@@ -1,15 +1,21 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.model.text.Units;
 import dev.gramme.runtime.doctor.Whereabouts.State;
 import dev.gramme.runtime.vitals.Vitals;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** The checks of {@code gramme doctor} for members that are away. They put their {@link Whereabouts} into words. */
 final class AbsenceRules {
     private static final long MAX_OUTAGE_MILLIS = TimeUnit.MINUTES.toMillis(5);
+    private static final int MAX_ERRORS = 3;
+    private static final String CRASHED = "It has crashed, or was killed, for example for lack of memory.";
+    private static final String READ_LOGS = "Read its log and the kernel's (`dmesg`).";
 
     private AbsenceRules() {}
 
@@ -25,35 +31,63 @@ final class AbsenceRules {
         }
         for (Whereabouts away : evidence.absentMembers()) {
             if (away.state() == State.REFUSED) {
+                Explanation reported = Findings.quote(
+                        away.witness() + " reports: ", away.absence().refusal());
                 findings.add(
                         away.id(),
                         away.id() + " is running, but it and " + away.witness() + " refuse each other",
-                        testimony(away) + " Don't restart further members until this is fixed.");
+                        reported.withRemedy(reported.remedy() + " Don't restart further members until this is fixed."));
             }
         }
-    }
-
-    private static String testimony(Whereabouts away) {
-        return away.witness() + " reports: " + Findings.sentence(away.absence().refusal());
     }
 
     static void down(Evidence evidence, Findings findings) {
         boolean restartsCount = areTooManyAbsent(evidence);
+        List<Member> unreached = new ArrayList<>();
         for (Whereabouts away : evidence.absentMembers()) {
-            String title = away.id() + " is down";
-            String heard = lastHeard(away.member(), evidence);
+            Member member = away.member();
+            if (!away.isDown() && !(restartsCount && away.state() == State.RESTARTING)) {
+                continue;
+            }
             if (!away.absence().error().isEmpty()) {
                 findings.add(
                         away.id(),
-                        title + ": it stopped because of an error",
-                        Findings.sentence(away.absence().error()) + " Fix the cause, and start it again.");
+                        away.id() + " is down: it stopped because of an error",
+                        Explanation.of(lastHeard(member, evidence))
+                                .causedBy(Findings.sentence(away.absence().error()))
+                                .withRemedy("Fix the cause, and start it again."));
             } else if (away.state() == State.FAILED) {
-                findings.add(
-                        away.id(), title + ": it was refused", testimony(away) + " Fix the cause, and start it again.");
-            } else if (away.state() == State.SILENT || (restartsCount && away.state() == State.RESTARTING)) {
-                findings.add(away.id(), title, heard + explainSilence(away.member(), evidence));
+                findings.add(away.id(), away.id() + " is down", afterRefusal(away));
+            } else if (Whereabouts.hasAnnouncedStop(member)) {
+                findings.add(away.id(), away.id() + " is down", afterStop(member, evidence));
+            } else if (evidence.reachesMajority()) {
+                reportSilent(member, evidence, findings);
+            } else {
+                unreached.add(member);
             }
         }
+        if (!unreached.isEmpty()) {
+            reportFromMinority(unreached, evidence, findings);
+        }
+    }
+
+    private static Explanation afterRefusal(Whereabouts away) {
+        return Explanation.of("Before it fell silent, it and " + away.witness() + " refused each other: "
+                        + Findings.sentence(away.absence().refusal()))
+                .possibly(List.of("It has stopped because it was refused.", CRASHED), READ_LOGS)
+                .withRemedy("Fix the cause, and start it again.");
+    }
+
+    private static Explanation afterStop(Member member, Evidence evidence) {
+        return Explanation.of("It announced a stop, and has not come back. " + lastHeard(member, evidence))
+                .alsoObserved(connectionError(member, evidence))
+                .possibly(
+                        List.of(
+                                "Nobody has started it again.",
+                                "It can't start, for example because of an invalid flag or an unusable certificate.",
+                                "It runs, but can't reach the other members."),
+                        "Check on its machine whether it runs, and read its log.")
+                .withRemedy("Start it, and it will catch up.");
     }
 
     private static String lastHeard(Member member, Evidence evidence) {
@@ -61,49 +95,100 @@ final class AbsenceRules {
                 ? " has not heard from it yet"
                 : " last heard from it " + Units.seconds(member.lastHeardMillis() / 1_000) + " ago";
         String hints = member.hints() == 0 ? "" : ", and holds " + Units.count(member.hints(), "hint") + " for it";
-        return evidence.status().seenBy() + heard + hints + ". ";
+        return evidence.status().seenBy() + heard + hints + ".";
     }
 
-    private static String explainSilence(Member member, Evidence evidence) {
-        if (Whereabouts.hasAnnouncedStop(member)) {
-            return "It was asked to stop, and has not come back. Start it, or read in its log why it can't start.";
-        }
+    private static String connectionError(Member member, Evidence evidence) {
         String error = evidence.linkError(member.id());
-        if (Vitals.PeerView.isPortClosed(error)) {
-            String how = member.lastHeardMillis() < 0
-                    ? ""
-                    : ", and it announced no stop: it has crashed, run out of memory (`--memory`) or been killed";
-            return "Nothing listens at " + member.bridge() + how
-                    + ". Read its log and the kernel's. Restart it, and it will catch up.";
+        return error.isEmpty()
+                ? ""
+                : Findings.sentence("The connection to " + member.id() + " at " + member.bridge() + ": " + error);
+    }
+
+    private static void reportSilent(Member member, Evidence evidence, Findings findings) {
+        Explanation seen = Explanation.of(lastHeard(member, evidence))
+                .alsoObserved(member.lastHeardMillis() < 0 ? "" : "It announced no stop.")
+                .alsoObserved(connectionError(member, evidence))
+                .alsoObserved(
+                        isZoneAway(member, evidence) ? "All members in zone " + member.zone() + " are away." : "");
+        if (Vitals.PeerView.isPortClosed(evidence.linkError(member.id()))) {
+            List<String> causes =
+                    List.of(CRASHED, "It runs at another address, or behind a firewall that rejects connections.");
+            findings.add(
+                    member.id(),
+                    member.id() + " is down",
+                    seen.possibly(causes, READ_LOGS).withRemedy("If it has stopped, start it, and it will catch up."));
+            return;
         }
-        String silence = "It is silent" + (error.isEmpty() ? "" : " (" + error + ")")
-                + ", so it may be frozen, cut off or switched off. ";
-        if (2L * evidence.absentMembers().size() >= evidence.ringMembers().count()) {
-            return silence + evidence.status().seenBy()
-                    + " reaches no majority, so check its own network first, and run `gramme doctor` at another node.";
-        }
-        return silence + "Restart it or repair the network, and it will catch up."
-                + (member.lastHeardMillis() < MAX_OUTAGE_MILLIS
-                        ? ""
-                        : " If its machine is permanently lost, replace or remove it.");
+        findings.add(
+                member.id(),
+                member.id() + " is down or cut off",
+                seen.possibly(
+                                List.of(
+                                        "Its machine is off, or its process is frozen.",
+                                        "It runs, but the network is partitioned."),
+                                "Run `gramme doctor` on its machine. If that answers, the network is at fault.")
+                        .withRemedy("Restart it or repair the network, and it will catch up. "
+                                + (member.lastHeardMillis() < MAX_OUTAGE_MILLIS ? "" : evidence.removalAdvice())));
+    }
+
+    private static boolean isZoneAway(Member member, Evidence evidence) {
+        List<Member> zone = evidence.ringMembers()
+                .filter(other -> other.zone().equals(member.zone()))
+                .toList();
+        return zone.size() > 1
+                && zone.stream().allMatch(other -> other.liveness().equals("down"));
+    }
+
+    /** The silent members may be the healthy majority, so none of them is called down. */
+    private static void reportFromMinority(List<Member> unreached, Evidence evidence, Findings findings) {
+        String asked = evidence.status().seenBy();
+        List<String> names = unreached.stream().map(Member::id).toList();
+        String errors = unreached.stream()
+                .limit(MAX_ERRORS)
+                .map(member -> connectionError(member, evidence))
+                .collect(Collectors.joining(" "));
+        findings.add(
+                names,
+                asked + " can't reach " + Findings.names(names),
+                Explanation.of(asked + " reaches no majority of the members. " + errors)
+                        .possibly(
+                                List.of(
+                                        asked + " is cut off, and the others keep serving.",
+                                        "They have stopped, or their machines are off."),
+                                "Run `gramme doctor` on the machine of " + names.getFirst() + ".")
+                        .withRemedy("Repair the network, or start those that have stopped. Don't change the ring"
+                                + " until you know which it is."));
     }
 
     static void notResponding(Evidence evidence, Findings findings) {
+        String asked = evidence.status().seenBy();
         for (Member member : evidence.ringMembers().toList()) {
             boolean isLongSuspect = member.liveness().equals("suspect")
                     && !Whereabouts.wasHeardWithin(Whereabouts.MAX_SILENCE_MILLIS, member);
             if (isLongSuspect || Whereabouts.of(member, evidence).state() == State.UNRESPONSIVE) {
+                List<String> connected = evidence.connectedTo(member.id());
                 findings.add(
                         member.id(),
-                        member.id() + " is not responding to "
-                                + evidence.status().seenBy(),
-                        "Requests avoid it. Check its CPU and memory, and the network link to " + member.bridge()
-                                + ".");
+                        member.id() + " is not responding to " + asked,
+                        Explanation.of("Requests avoid it. " + connectionError(member, evidence))
+                                .alsoObserved(
+                                        connected.isEmpty()
+                                                ? ""
+                                                : "It answers the pings of " + Findings.names(connected) + ".")
+                                .possibly(
+                                        List.of(
+                                                "It is overloaded, or keeps pausing.",
+                                                "Its link with " + asked
+                                                        + " is saturated, or blocked in one direction.",
+                                                asked + " is overloaded itself."),
+                                        "Run `gramme doctor` at " + member.id() + " and at a third node."));
             }
         }
     }
 
-    static void restarting(Evidence evidence, Findings findings) {
+    /** Whether it comes back is not known yet, so the title says only that it has stopped. */
+    static void stopped(Evidence evidence, Findings findings) {
         if (areTooManyAbsent(evidence)) {
             return;
         }
@@ -111,21 +196,10 @@ final class AbsenceRules {
             if (away.state() == State.RESTARTING) {
                 findings.add(
                         away.id(),
-                        away.id() + " is restarting",
-                        "It was asked to stop, and other nodes serve its requests. "
-                                + lastHeard(away.member(), evidence) + "If it should be back by now, read its log.");
+                        away.id() + " has announced a stop or a restart",
+                        Explanation.of("Other nodes serve its requests. " + lastHeard(away.member(), evidence))
+                                .withRemedy("If it should be back by now, read its log."));
             }
-        }
-        // A quick restart is over before anybody asks, but its clients have lost their connections.
-        LinkMap links = new LinkMap(evidence);
-        List<String> restarted = links.running().stream()
-                .filter(node -> links.viewsOf(node).stream().anyMatch(view -> view.restarts() > 0))
-                .toList();
-        if (!restarted.isEmpty()) {
-            findings.add(
-                    restarted,
-                    Findings.names(restarted) + " restarted a moment ago",
-                    "If that was not planned, read the log.");
         }
     }
 }

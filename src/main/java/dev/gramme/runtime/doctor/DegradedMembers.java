@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.runtime.vitals.Vitals.Delay;
 import dev.gramme.runtime.vitals.Vitals.Latency;
@@ -7,7 +8,6 @@ import dev.gramme.runtime.vitals.Vitals.PeerView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,28 +21,8 @@ import java.util.stream.Stream;
  */
 final class DegradedMembers {
     private static final int MIN_ERRORS = 5;
-    private static final int MIN_RESTARTS = 3;
     private static final double MIN_AVOIDED_SHARE = 0.8;
     private static final double MIN_AWAITED_SHARE = 0.6;
-    private static final double MAX_THROTTLED_SHARE = 0.25;
-    private static final String COMPARE = "Compare its CPU, disk and network with those of the other members.";
-
-    /** @param what a clause about the member */
-    private record Symptom(String what, String advice) {
-        static Symptom of(Delay delay, Vitals own) {
-            return new Symptom(
-                    delay.what() + " " + Findings.percent(delay.share()) + " of the time",
-                    delay.what().equals(Delay.PAUSED) ? causeOfPauses(own).orElse(delay.advice()) : delay.advice());
-        }
-
-        private static Optional<String> causeOfPauses(Vitals own) {
-            double throttled = ResourceRules.machine(own).throttledShare();
-            return throttled > MAX_THROTTLED_SHARE
-                    ? Optional.of("Its CPU limit throttled it in " + Findings.percent(throttled)
-                            + " of the scheduler's periods. Raise that limit.")
-                    : ResourceRules.strainedHeap(own).map(heap -> "Raise `--memory`.");
-        }
-    }
 
     private final SortedMap<String, Vitals> vitals;
     private final Evidence evidence;
@@ -82,21 +62,28 @@ final class DegradedMembers {
         if (symptoms.isEmpty()) {
             return;
         }
-        String further = symptoms.stream().skip(1).map(Symptom::what).collect(Collectors.joining("; "));
+        Symptom first =
+                symptoms.stream().filter(Symptom::provesFault).findFirst().orElse(symptoms.getFirst());
+        String further = symptoms.stream()
+                .filter(other -> !other.equals(first))
+                .map(Symptom::what)
+                .collect(Collectors.joining("; "));
+        Explanation explanation = first.explanation().alsoObserved(further.isEmpty() ? "" : "Also, " + further + ".");
+        if (explanation.cause().isEmpty()) {
+            explanation = explanation.possibly(
+                    findings.causes(
+                            cause -> cause.nodes().contains(node),
+                            explanation.possibleCauses().toArray(String[]::new)),
+                    explanation.check());
+        }
         findings.add(
-                node,
-                node + " is degraded: " + symptoms.getFirst().what,
-                (further.isEmpty() ? "" : "Also, " + further + ". ")
-                        + findings.causes(cause -> cause.nodes().contains(node))
-                        + symptoms.getFirst().advice);
+                node, node + (first.provesFault() ? " is degraded: " : " stands out: ") + first.what(), explanation);
     }
 
     private List<Symptom> weakerSigns(String node, RequestWaits waits) {
         List<Symptom> symptoms = new ArrayList<>();
         if (waits.shareOf(node) > MIN_AWAITED_SHARE) {
-            symptoms.add(new Symptom(
-                    "slow requests waited for it " + Findings.percent(waits.shareOf(node)) + " of their time",
-                    COMPARE));
+            symptoms.add(Symptom.awaited(waits.shareOf(node)));
         }
         if (evidence.facts().get(node) instanceof NodeFacts facts && facts.vitals() instanceof Vitals own) {
             Stream.concat(own.delays().stream(), Stream.of(facts.cpuWait()))
@@ -123,14 +110,12 @@ final class DegradedMembers {
                 .ifPresent(symptoms::add);
         for (Latency latency : own.latencies()) {
             if (vitals.size() > 1 && Outliers.isMuchSlower(latency.millis(), usualMillis(latency.what(), node))) {
-                symptoms.add(new Symptom(
-                        latency.what() + " typically takes " + Math.round(latency.millis()) + " ms", latency.advice()));
+                symptoms.add(Symptom.of(latency));
             }
         }
         own.errors().forEach((name, count) -> {
             if (count >= MIN_ERRORS) {
-                symptoms.add(new Symptom(
-                        "it had " + count + " " + name + " within " + Vitals.WINDOW_SECONDS + " s", "Read its log."));
+                symptoms.add(Symptom.errors(name, count));
             }
         });
         return symptoms;
@@ -158,31 +143,20 @@ final class DegradedMembers {
 
     private List<Symptom> seenByPeers(String node) {
         List<Symptom> symptoms = new ArrayList<>();
-        int restarts =
-                links.viewsOf(node).stream().mapToInt(PeerView::restarts).max().orElse(0);
-        if (restarts >= MIN_RESTARTS) {
-            symptoms.add(new Symptom(
-                    "it has restarted " + restarts + " times in five minutes",
-                    "Read its log, and check whether it is killed for lack of memory or by a probe."));
-        }
         List<LinkMap.Link> bad = blamed.get(node);
         if (bad != null) {
             symptoms.add(new Symptom(
                     "its links with " + bad.size() + " nodes are slow or broken",
-                    bad.getFirst().describe() + links.saturation(List.of(node))
-                            + " Check its network, and whether its process gets enough CPU."));
+                    LinkMap.explain(bad.getFirst(), bad.getFirst().describe() + links.saturation(List.of(node))),
+                    /* provesFault= */ true));
         }
         String asked = evidence.status().seenBy();
         if (evidence.isOnlyOneSilent(node) && links.isFlawless(asked, node)) {
-            symptoms.add(new Symptom(
-                    "it answers the pings of " + asked + ", but sends no report",
-                    "Either it hangs, or it can't connect to " + asked + ". Run `gramme doctor` at another node too."));
+            symptoms.add(Symptom.noReport(asked));
         }
         double avoided = avoidedShare(node);
         if (avoided >= MIN_AVOIDED_SHARE && avoided > 2 * usualAvoidedShare) {
-            symptoms.add(new Symptom(
-                    "it answers so late that requests avoided it " + Findings.percent(avoided) + " of the time",
-                    COMPARE));
+            symptoms.add(Symptom.avoided(avoided));
         }
         return symptoms;
     }

@@ -1,11 +1,14 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.model.text.Units;
 import dev.gramme.runtime.metrics.DiskSpace;
 import dev.gramme.runtime.vitals.Vitals;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -15,6 +18,7 @@ import java.util.stream.Stream;
  */
 final class DiskRules {
     private static final double MAX_THROTTLE = 0.25;
+    private static final double MAX_PAUSED_SHARE = 0.25;
 
     /** More than the reserve of a small disk. */
     private static final long AMPLE_BYTES = 512L << 20;
@@ -37,7 +41,7 @@ final class DiskRules {
             findings.add(
                     node,
                     node + " can't write to its disk",
-                    "The node still serves reads, " + writes + whyReadOnly(node, evidence));
+                    whyReadOnly(node, Explanation.of("The node still serves reads, " + writes), evidence));
         }
     }
 
@@ -53,18 +57,17 @@ final class DiskRules {
         boolean canShift = evidence.ringMembers().count() > replicas && withRoom(evidence) >= replicas;
         String hints = evidence.reportedLoads().get(node) instanceof NodeLoads.Report load
                         && 10 * load.hintBytes() > load.diskBytes()
-                ? " Hints take " + Units.bytes(load.hintBytes()) + " until their owners are back."
+                ? " Bring back the members that are away, because their hints take " + Units.bytes(load.hintBytes())
+                        + "."
                 : "";
         return (canShift
                         ? "Enlarge the disk, add a node, or lower this node's weight."
                         : "Enlarge the disk, or add a node.")
-                + (evidence.status().change() == null
-                        ? ""
-                        : " If the ring change doesn't fit, run `gramme cluster cancel`.")
+                + (evidence.mayCancelChange() ? " If the ring change doesn't fit, run `gramme cluster cancel`." : "")
                 + hints;
     }
 
-    private static String whyReadOnly(String node, Evidence evidence) {
+    private static Explanation whyReadOnly(String node, Explanation seen, Evidence evidence) {
         Optional<Vitals.Resource> lacking = Optional.ofNullable(
                         evidence.vitals().get(node))
                 .stream()
@@ -76,14 +79,27 @@ final class DiskRules {
         NodeLoads.Report load = evidence.reportedLoads().get(node);
         DiskSpace space = load == null ? new DiskSpace(0, 0) : new DiskSpace(load.freeBytes(), load.diskBytes());
         if (lacking.isPresent() && !space.isFilling()) {
-            return "It has run out of " + lacking.get().name() + ". "
-                    + lacking.get().advice();
+            return seen.causedBy("It has run out of " + lacking.get().name() + ".")
+                    .withRemedy(lacking.get().advice());
         }
-        if (space.freeBytes() > AMPLE_BYTES && space.usedPercent() < 50) {
-            return Units.bytes(space.freeBytes())
-                    + " are free, so check the quota, inodes and permissions of its data directory.";
+        String makeRoom = makeRoom(node, evidence) + " Deleting keys frees space too.";
+        Explanation measured = load == null ? seen : seen.alsoObserved(describe(space));
+        if (load != null && space.isFilling()) {
+            return measured.causedBy("The disk is full.").withRemedy(makeRoom);
         }
-        return "The disk is probably full. " + makeRoom(node, evidence) + " Deleting keys frees space too.";
+        List<String> causes = new ArrayList<>(List.of(
+                "Its quota or its inodes are used up.",
+                "Its data directory has turned read-only, or lost its permissions."));
+        boolean mayBeFull = space.freeBytes() <= AMPLE_BYTES || space.usedPercent() >= 50;
+        if (mayBeFull) {
+            causes.addFirst("Only the node's reserve is free.");
+        }
+        return measured.possibly(causes, "Run `df -h`, `df -i` and `quota` for its data directory, and read its log.")
+                .withRemedy(mayBeFull ? makeRoom : "");
+    }
+
+    private static String describe(DiskSpace space) {
+        return Units.bytes(space.freeBytes()) + " of " + Units.bytes(space.sizeBytes()) + " are free.";
     }
 
     static void filling(Evidence evidence, Findings findings) {
@@ -94,23 +110,46 @@ final class DiskRules {
                 findings.add(
                         node,
                         "The disk of " + node + " is " + space.usedPercent() + "% full",
-                        Units.bytes(space.freeBytes()) + " of " + Units.bytes(space.sizeBytes()) + " are free. "
-                                + makeRoom(node, evidence));
+                        Explanation.of(describe(space)).withRemedy(makeRoom(node, evidence)));
             }
         });
     }
 
     static void slow(Evidence evidence, Findings findings) {
-        evidence.facts().forEach((node, facts) -> {
-            Optional<String> complaint = facts.disk().complaint();
-            if (complaint.isPresent()) {
-                findings.add(
-                        node,
-                        "The disk of " + node + " is slow: " + complaint.get(),
-                        "Writes that need this node wait for it. Check the device, its I/O limits, and other programs"
-                                + " that use it. If the other members are healthy, you can stop this node meanwhile.");
-            }
-        });
+        List<String> slow = evidence.facts().entrySet().stream()
+                .filter(each -> each.getValue().disk().complaint().isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
+        // Stopping a second member, or one of two, would take the majority of some keys' owners away.
+        boolean mayStop = slow.size() == 1
+                && evidence.unreported().isEmpty()
+                && withRoom(evidence) == evidence.ringMembers().count()
+                && Math.min(withRoom(evidence), evidence.status().ring().replicas()) >= 3
+                && evidence.status().change() == null;
+        evidence.facts()
+                .forEach((node, facts) -> facts.disk().complaint().ifPresent(complaint -> {
+                    List<String> causes = new ArrayList<>(List.of(
+                            "The device is failing, or has reached its I/O limit.", "Another program keeps it busy."));
+                    if (slow.size() > 1) {
+                        causes.addFirst("Storage that " + Findings.names(slow) + " share is slow.");
+                    }
+                    // An fsync is timed by the clock, so a pause of the whole process prolongs it too.
+                    boolean wasPaused = facts.pausedShare() > MAX_PAUSED_SHARE;
+                    if (wasPaused) {
+                        causes.addFirst("The process was paused " + Findings.percent(facts.pausedShare())
+                                + " of the time, and the disk is fine.");
+                    }
+                    findings.add(
+                            node,
+                            (wasPaused ? "Writes to the disk of " + node + " are" : "The disk of " + node + " is")
+                                    + " slow: " + complaint,
+                            Explanation.of("Writes that need this node wait for it.")
+                                    .possibly(causes, "Run `iostat -x 1` on its machine, and read the kernel's log.")
+                                    .withRemedy(
+                                            mayStop
+                                                    ? "The other members can serve without it, so you can stop it meanwhile."
+                                                    : ""));
+                }));
     }
 
     static void mergesBehind(Evidence evidence, Findings findings) {
@@ -119,8 +158,14 @@ final class DiskRules {
                 findings.add(
                         node,
                         node + " holds back writes " + Math.round(100 * facts.mergeThrottle()) + "% of the time",
-                        "Its disk can't merge data as fast as it arrives. That is normal during a large import."
-                                + " Otherwise, add a node or use a faster disk.");
+                        Explanation.of("Compaction has fallen behind the writes.")
+                                .possibly(
+                                        findings.causes(
+                                                cause -> cause.nodes().contains(node),
+                                                "A large import, restore or ring change is in progress.",
+                                                "Its disk or CPU is too slow for the usual load."),
+                                        "`gramme top` shows the write rate, and `iostat -x 1` how busy the disk is.")
+                                .withRemedy("If it lasts, add a node or use a faster disk."));
             }
         });
     }
@@ -131,7 +176,13 @@ final class DiskRules {
                 findings.add(
                         node,
                         node + " is rebuilding " + Units.count(load.partitionsLacking(), "partition"),
-                        "It is new or has lost data. Wait for it before you replace another disk.");
+                        Explanation.of("")
+                                .possibly(
+                                        List.of(
+                                                "It is new, or has a new disk.",
+                                                "It has lost data, or can't be sure that it has not."),
+                                        "Its log says why the rebuild began.")
+                                .withRemedy("Wait for it before you replace another disk."));
             }
         });
     }

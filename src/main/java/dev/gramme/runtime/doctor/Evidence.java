@@ -3,7 +3,9 @@ package dev.gramme.runtime.doctor;
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.NodeLoads;
+import dev.gramme.api.cluster.RingChange;
 import dev.gramme.api.cluster.Top;
+import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
 import java.util.Optional;
@@ -80,6 +82,59 @@ public record Evidence(
                 .map(member -> Whereabouts.of(member, this))
                 .filter(member -> member.state() != Whereabouts.State.PRESENT)
                 .toList();
+    }
+
+    /** The members of the ring whose report is missing. They may know what would overturn a conclusion. */
+    List<String> unreported() {
+        return ringMembers()
+                .map(Member::id)
+                .filter(id -> !facts.containsKey(id))
+                .toList();
+    }
+
+    /** The nodes that report a connection to this one. */
+    List<String> connectedTo(String node) {
+        SortedMap<String, Vitals> connected = vitals();
+        connected
+                .values()
+                .removeIf(own -> !(own.peers().get(node) instanceof Vitals.PeerView view && view.downSeconds() == 0));
+        return List.copyOf(connected.keySet());
+    }
+
+    /** If not, the asked node may be the one that is cut off. */
+    boolean reachesMajority() {
+        List<String> members = status.ring().members();
+        long reached = ringMembers()
+                .filter(member ->
+                        members.contains(member.id()) && !member.liveness().equals("down"))
+                .filter(member -> !Whereabouts.hasAnnouncedStop(member))
+                .count();
+        return 2 * reached > members.size();
+    }
+
+    /** Whether no node that has reported reaches any of these, and the asked node is in a position to say so. */
+    boolean mayAdviseRemoval(List<String> nodes) {
+        return reachesMajority()
+                && nodes.stream()
+                        .allMatch(node ->
+                                !facts.containsKey(node) && connectedTo(node).isEmpty())
+                && status.members().stream()
+                        .filter(member -> nodes.contains(member.id()))
+                        .allMatch(member -> Whereabouts.of(member, this).isDown());
+    }
+
+    /** A sentence about removing the absent members, since a ring change waits for each; empty if it is not safe. */
+    String removalAdvice() {
+        List<String> absent = absentMembers().stream().map(Whereabouts::id).toList();
+        return absent.isEmpty() || !mayAdviseRemoval(absent) ? "" : RemovalAdvice.sentence(absent) + ".";
+    }
+
+    /** Whether a ring change is in progress, and no member has locked it yet. */
+    boolean mayCancelChange() {
+        return status.change() instanceof RingChange change
+                && change.members().stream()
+                        .allMatch(member ->
+                                List.of("none", "prepared", "received").contains(member.phase()));
     }
 
     /** Why the asked node has no connection to this one; empty if it has one, or if that is unknown. */

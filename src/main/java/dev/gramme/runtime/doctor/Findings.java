@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Collects the findings of one rule of {@code gramme doctor}. A finding names a problem in its title, lists the nodes
- * concerned, and gives advice. It is added to the list that all rules share, with this rule's id and severity.
+ * Collects the findings of one rule of {@code gramme doctor}. A finding states an observation in its title, lists the nodes
+ * concerned, and explains it. It is added to the list that all rules share, with this rule's id and severity.
  */
 final class Findings {
     private static final int MAX_NAMES = 5;
@@ -28,14 +28,6 @@ final class Findings {
         return rule;
     }
 
-    void add(String node, String title, String advice) {
-        add(List.of(node), title, advice);
-    }
-
-    void add(Collection<String> nodes, String title, String advice) {
-        add(nodes, title, Explanation.of(advice));
-    }
-
     void add(String node, String title, Explanation explanation) {
         add(List.of(node), title, explanation);
     }
@@ -45,29 +37,47 @@ final class Findings {
         all.add(Diagnosis.Finding.of(rule.id(), rule.level(), List.copyOf(nodes), title, explanation));
     }
 
-    /** Quotes the worst findings of earlier rules that may explain a symptom, each followed by a space. */
-    String causes(Predicate<Diagnosis.Finding> isRelated) {
-        List<String> ids = Stream.of(Rule.values())
+    /** The titles of the worst findings of earlier rules that may explain a symptom, followed by the other causes. */
+    List<String> causes(Predicate<Diagnosis.Finding> isRelated, String... others) {
+        Rule[] causes = Stream.of(Rule.values())
                 .filter(other -> other != rule && other.isCause())
-                .map(Rule::id)
-                .toList();
+                .toArray(Rule[]::new);
+        return Stream.concat(titlesOf(isRelated, causes), Stream.of(others)).toList();
+    }
+
+    List<String> titlesOf(Rule... earlier) {
+        return titlesOf(any -> true, earlier).toList();
+    }
+
+    private Stream<String> titlesOf(Predicate<Diagnosis.Finding> isRelated, Rule... earlier) {
+        List<String> ids = Stream.of(earlier).map(Rule::id).toList();
         return all.stream()
                 .filter(finding -> ids.contains(finding.rule()))
                 .filter(isRelated)
                 .limit(MAX_CAUSES)
-                .map(finding -> "Possible cause: " + finding.title() + ". ")
-                .collect(Collectors.joining());
+                .map(finding -> finding.title() + ".");
     }
 
-    /** Whether an earlier rule has found a cause. Damage does not count, because it is shown long after its repair. */
+    /** Whether an earlier rule has found a cause. Those that are shown long after their end don't count. */
     boolean hasPresentCause() {
-        return !causes(cause -> !cause.rule().equals(Rule.DISK_DAMAGE.id())).isEmpty();
+        return !causes(cause ->
+                        !List.of(Rule.DISK_DAMAGE.id(), Rule.RESTART_LOOP.id()).contains(cause.rule()))
+                .isEmpty();
     }
 
     boolean has(Rule earlier, String node) {
         return all.stream()
                 .anyMatch(finding ->
                         finding.rule().equals(earlier.id()) && finding.nodes().contains(node));
+    }
+
+    /** Splits a node's own words. By convention, their first sentence is what it observed, and the rest is advice. */
+    static Explanation quote(String introduction, String text) {
+        if (text.isEmpty()) {
+            return Explanation.of("");
+        }
+        String[] parts = sentence(text).split("(?<=\\.) ", 2);
+        return Explanation.of(introduction + parts[0]).withRemedy(parts.length == 2 ? parts[1] : "");
     }
 
     static String percent(double share) {

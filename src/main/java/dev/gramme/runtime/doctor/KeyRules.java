@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Top;
 import java.util.HashSet;
 import java.util.List;
@@ -34,13 +35,17 @@ final class KeyRules {
                 findings.add(
                         List.of(),
                         subject + share(key.writesPerSecond(), top.writesPerSecond(), "writes"),
-                        "One thread on each owner serves a key, so more nodes won't help. Spread the writes over"
-                                + " several keys, or combine them in the client.");
+                        Explanation.of("")
+                                .withRemedy(
+                                        "Spread the writes over several keys, or combine them in the client. One thread on"
+                                                + " each owner serves a key, so more nodes won't help."));
             } else if (key.readsPerSecond() >= Math.max(HOT_READS_PER_SECOND, HOT_SHARE * top.readsPerSecond())) {
                 findings.add(
                         List.of(),
                         subject + share(key.readsPerSecond(), top.readsPerSecond(), "reads"),
-                        "Only its owners can serve it. Cache its value in the clients, or copy it to several keys.");
+                        Explanation.of("")
+                                .withRemedy(
+                                        "Cache its value in the clients, or copy it to several keys, because only its owners can serve it."));
             }
         }
     }
@@ -62,8 +67,13 @@ final class KeyRules {
                 findings.add(
                         List.of(),
                         subject(key.name()) + " has " + key.siblings() + " siblings",
-                        "Clients write it without the context of their last read, and at 128 siblings such writes are"
-                                + " refused. Fix the clients, then read the key and write it back with its context.");
+                        Explanation.of("At 128 siblings, further concurrent writes are refused.")
+                                .possibly(
+                                        List.of(
+                                                "Clients write it without the context of their last read.",
+                                                "Many clients write it at the same time."),
+                                        "`gramme explain BUCKET KEY` shows when each sibling was written.")
+                                .withRemedy("Fix the clients, then read the key and write it back with its context."));
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.gramme.runtime.doctor;
 
 import dev.gramme.api.cluster.Diagnosis;
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.beans.ClusterReports;
@@ -42,6 +43,7 @@ public final class LastFindings {
             Rule.SLOW_DISK,
             Rule.SCARCE_RESOURCE,
             Rule.MEMORY_PRESSURE,
+            Rule.EMPTY_DIRECTORY,
             Rule.MEMBER_DEGRADED,
             Rule.WRONG_CLOCK,
             Rule.CERTIFICATE_EXPIRING,
@@ -115,12 +117,18 @@ public final class LastFindings {
             return Uni.createFrom().item(diagnosis);
         }
         return copyFrom(node -> present.contains(node.name()))
-                .map(copied -> diagnosis.withEachFinding(finding -> {
-                    boolean isAway = AWAY.contains(finding.rule())
-                            && !present.contains(finding.nodes().getFirst());
-                    String last = isAway ? textOf(finding.nodes().getFirst()) : "";
-                    return last.isEmpty() ? finding : finding.alsoObserved("Its last findings were: " + last);
-                }));
+                .map(copied -> diagnosis.withEachFinding(finding -> withLastFindings(finding, present)));
+    }
+
+    private Diagnosis.Finding withLastFindings(Diagnosis.Finding finding, Set<String> present) {
+        if (!AWAY.contains(finding.rule())) {
+            return finding;
+        }
+        return finding.alsoObserved(finding.nodes().stream()
+                .filter(member -> !present.contains(member) && !textOf(member).isEmpty())
+                .limit(MAX_FINDINGS)
+                .map(member -> "Before it went away, the doctor found about " + member + ": " + textOf(member))
+                .collect(Collectors.joining(" ")));
     }
 
     private String textOf(String member) {
@@ -132,7 +140,14 @@ public final class LastFindings {
                 .filter(finding ->
                         KEPT.contains(finding.rule()) && finding.nodes().contains(member))
                 .limit(MAX_FINDINGS)
-                .map(finding -> finding.title() + ". " + finding.advice())
+                .map(finding -> finding.title() + ". " + factsOf(finding))
                 .collect(Collectors.joining(" "));
+    }
+
+    /** Leaves out the guesses and the advice, which were meant for a running member. */
+    private static String factsOf(Diagnosis.Finding finding) {
+        return finding.explanation() instanceof Explanation explanation
+                ? (explanation.observed() + " " + explanation.cause()).strip()
+                : "";
     }
 }

@@ -1,6 +1,7 @@
 package dev.gramme.runtime.doctor;
 
 import dev.gramme.api.cluster.Diagnosis;
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.model.text.Units;
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.runtime.vitals.Vitals.PeerView;
@@ -193,7 +194,27 @@ final class LinkMap {
         }
         int all = badPairs().size();
         byNode.values().removeIf(bad -> 2 * bad.size() < running.size() && (all == 1 || bad.size() < all));
+        // Without a good link elsewhere, the whole network may be at fault, and only this member's part of it is known.
+        byNode.keySet()
+                .removeIf(node -> links.stream().allMatch(link -> link.ends().contains(node) || isBad(link.view)));
         return 2 * byNode.size() < running.size() ? byNode : Map.of();
+    }
+
+    /** Adds the possible causes of a bad link to what was observed. */
+    static Explanation explain(Link link, String observed) {
+        String from = link.from;
+        return link.view.downSeconds() > 0
+                ? Explanation.of(observed)
+                        .possibly(
+                                List.of(
+                                        "A firewall or a missing route blocks the connection.",
+                                        from + " has a wrong address for " + link.to + ", or can't resolve its name."),
+                                "On the machine of " + from + ", run `nc -vz HOST PORT` with the bridge address of "
+                                        + link.to + " from `gramme status`.")
+                : Explanation.of(observed)
+                        .possibly(
+                                List.of("The link is overloaded, or loses packets.", "One of its ends lacks CPU."),
+                                "Run `ping` between the machines. If that is fast, look at the nodes' CPU.");
     }
 
     static void findBadLinks(Evidence evidence, Findings findings) {
@@ -202,7 +223,6 @@ final class LinkMap {
         List<Link> bad = map.badPairs().stream()
                 .filter(link -> Collections.disjoint(blamed, link.ends()))
                 .toList();
-        String remedy = " Check firewalls, routes and packet loss, and whether the nodes get enough CPU.";
         if (bad.size() > MAX_FINDINGS) {
             List<String> nodes = bad.stream()
                     .flatMap(link -> link.ends().stream())
@@ -212,14 +232,16 @@ final class LinkMap {
             findings.add(
                     nodes,
                     bad.size() + " links among " + Findings.names(nodes) + " are slow or broken",
-                    bad.getFirst().describe() + map.saturation(List.of()) + " The console shows all links." + remedy);
+                    explain(
+                            bad.getFirst(),
+                            bad.getFirst().describe() + map.saturation(List.of()) + " The console shows all links."));
             return;
         }
         for (Link link : bad) {
             String title = link.view.downSeconds() > 0
                     ? link.from + " can't reach " + link.to
                     : "The link from " + link.from + " to " + link.to + " is slow or unsteady";
-            findings.add(link.ends(), title, link.describe() + map.saturation(link.ends()) + remedy);
+            findings.add(link.ends(), title, explain(link, link.describe() + map.saturation(link.ends())));
         }
     }
 

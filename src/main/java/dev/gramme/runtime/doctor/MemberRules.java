@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.model.text.Units;
@@ -18,30 +19,73 @@ final class MemberRules {
     /** Well below the five seconds that the deduplication of retried writes leaves for network delay and clock skew. */
     private static final long MAX_SKEW_MILLIS = 2_000;
 
+    static final String COMPARE_CLOCKS = "Run `timedatectl` on each machine.";
+
     private MemberRules() {}
 
-    /** Compares each clock with the median, so that the asked node is blamed if its own clock is wrong. */
+    /** A clock is only called wrong if most members agree on another time. The asked node's clock counts no more. */
     static void clockSkew(Evidence evidence, Findings findings) {
         SortedMap<String, NodeLoads.Report> loads = evidence.reportedLoads();
         long[] clocks = loads.values().stream()
                 .mapToLong(NodeLoads.Report::atMillis)
                 .sorted()
                 .toArray();
-        loads.forEach((node, load) -> {
-            long aheadMillis = load.atMillis() - clocks[clocks.length / 2];
-            if (Math.abs(aheadMillis) > MAX_SKEW_MILLIS + evidence.askingMillis()) {
-                String amount = Units.seconds(Math.round(Math.abs(aheadMillis) / 1e3));
-                // Of two clocks, either may be the wrong one.
-                String other = node.equals(loads.firstKey()) ? loads.lastKey() : loads.firstKey();
-                String behind = loads.size() == 2 ? " behind that of " + other : " behind";
-                findings.add(
-                        node,
-                        "The clock of " + node + " is " + amount + (aheadMillis > 0 ? " ahead" : behind),
-                        "Unless the other members overrule it, values expire early or late, and last-write-wins"
-                                + " buckets may keep the older of two writes."
-                                + " Synchronise all machines with NTP.");
-            }
-        });
+        SortedMap<String, Long> aheadMillis = new TreeMap<>();
+        loads.forEach((node, load) -> aheadMillis.put(node, load.atMillis() - clocks[clocks.length / 2]));
+        aheadMillis.values().removeIf(millis -> Math.abs(millis) <= MAX_SKEW_MILLIS + evidence.askingMillis());
+        if (aheadMillis.isEmpty()) {
+            return;
+        }
+        String remedy = "Synchronise all machines with NTP. Unless the other members overrule a wrong clock, values"
+                + " expire early or late, and last-write-wins buckets may keep the older of two writes.";
+        if (2L * (loads.size() - aheadMillis.size())
+                <= Math.max(loads.size(), evidence.ringMembers().count())) {
+            findings.add(
+                    loads.keySet(),
+                    "The clocks of " + Findings.names(loads.keySet()) + " differ by "
+                            + rounded(clocks[clocks.length - 1] - clocks[0]),
+                    Explanation.of("No majority of the members agrees on the time.")
+                            .possibly(List.of("Any of these clocks may be the wrong one."), COMPARE_CLOCKS)
+                            .withRemedy(remedy));
+            return;
+        }
+        aheadMillis.forEach((node, millis) -> findings.add(
+                node,
+                "The clock of " + node + " is " + rounded(millis) + (millis > 0 ? " ahead of" : " behind")
+                        + " most others",
+                Explanation.of("")
+                        .possibly(
+                                List.of("Its clock is wrong.", "The others share a wrong time source."), COMPARE_CLOCKS)
+                        .withRemedy(remedy)));
+    }
+
+    private static String rounded(long millis) {
+        return Units.seconds(Math.round(Math.abs(millis) / 1e3));
+    }
+
+    /** A member that is down may have left its address to its successor, so only running ones count. */
+    static void sharedAddress(Evidence evidence, Findings findings) {
+        SortedMap<String, List<String>> byAddress = new TreeMap<>();
+        evidence.ringMembers()
+                .filter(member ->
+                        member.liveness().equals("up") && !member.http().isEmpty())
+                .forEach(member -> byAddress
+                        .computeIfAbsent(member.http(), first -> new ArrayList<>())
+                        .add(member.id()));
+        byAddress.values().removeIf(nodes -> nodes.size() < 2);
+        byAddress.forEach(
+                (address, nodes) -> findings.add(
+                        nodes,
+                        Findings.names(nodes) + " advertise the same REST address, " + address,
+                        Explanation.of(
+                                        "Backups and some commands connect to each member at its advertised address, so they miss some.")
+                                .possibly(
+                                        List.of(
+                                                "One node's `--advertise-http` was copied to the others.",
+                                                "The address is that of a load balancer, or a loopback address."),
+                                        "Compare `--advertise-http` and `--http` on their machines.")
+                                .withRemedy(
+                                        "Give each node an `--advertise-http` that leads to it alone, and restart them one at a time.")));
     }
 
     static void mixedVersions(Evidence evidence, Findings findings) {
@@ -59,7 +103,8 @@ final class MemberRules {
             findings.add(
                     List.of(),
                     "The members run different versions",
-                    versions + ". Finish the upgrade: some features wait until all members have them.");
+                    Explanation.of(versions + ".")
+                            .withRemedy("Finish the upgrade: some features wait until all members have them."));
         }
     }
 
@@ -74,8 +119,13 @@ final class MemberRules {
             findings.add(
                     silent,
                     Findings.names(silent) + " could not be checked fully",
-                    "A slow disk or a hot key there may go unnoticed. Nodes that are overloaded or older than 0.5"
-                            + " send no report, and an older node can't collect any.");
+                    Explanation.of("A report is missing, so a slow disk or a hot key there may go unnoticed.")
+                            .possibly(
+                                    List.of(
+                                            "The member, or its link with "
+                                                    + evidence.status().seenBy() + ", is overloaded.",
+                                            "It or the asked node is older than 0.5."),
+                                    "`gramme status` shows the versions. Run `gramme doctor` at another node too."));
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.failures.RecentFailures;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.metrics.PurgeStatistics;
+import dev.gramme.runtime.vitals.Restarts;
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * @param vitals its symptoms; null if it has only just started
  * @param failures of its clients' operations; empty before 0.8
  * @param cpuWaitShare the largest share of the time that one of its threads has recently waited for a CPU
+ * @param restarts null before 0.9
+ * @param failedBackup the latest one that failed or was incomplete; null if the member has not heard of any
  */
 @RegisterForReflection
 public record NodeFacts(
@@ -48,7 +51,9 @@ public record NodeFacts(
         @Nullable LastBackup lastBackup,
         @Nullable Vitals vitals,
         List<RecentFailures> failures,
-        double cpuWaitShare) {
+        double cpuWaitShare,
+        @Nullable Restarts restarts,
+        @Nullable LastBackup failedBackup) {
 
     public static final ClusterReports.Topic<NodeFacts> TOPIC = new ClusterReports.Topic<>("facts", NodeFacts.class);
 
@@ -61,6 +66,8 @@ public record NodeFacts(
             PurgeStatistics purges,
             List<NodeProblem> problems,
             @Nullable LastBackup lastBackup,
+            @Nullable LastBackup failedBackup,
+            boolean isFirstRun,
             VitalsWatch vitals) {
         Map<String, Long> siteLagMillis = new TreeMap<>();
         sites.forEach(site -> siteLagMillis.put(site.zone(), TimeUnit.NANOSECONDS.toMillis(site.lagNanos())));
@@ -81,7 +88,9 @@ public record NodeFacts(
                 lastBackup,
                 vitals.latest(),
                 vitals.failures(),
-                vitals.cpuWaitShare());
+                vitals.cpuWaitShare(),
+                vitals.restarts(!isFirstRun && !storage.status().keepsActors()),
+                failedBackup);
     }
 
     /**
@@ -99,7 +108,9 @@ public record NodeFacts(
                 null,
                 null,
                 List.of(),
-                0);
+                0,
+                null,
+                null);
     }
 
     /** See {@link RecentFailures#limitedTo}. */
@@ -115,7 +126,13 @@ public record NodeFacts(
                 lastBackup,
                 vitals,
                 failures.stream().map(each -> each.limitedTo(isBucketShown)).toList(),
-                cpuWaitShare);
+                cpuWaitShare,
+                restarts,
+                failedBackup);
+    }
+
+    double pausedShare() {
+        return vitals == null ? 0 : vitals.pausedShare();
     }
 
     /** A busy but healthy machine has such waits too, so they only explain other symptoms. */

@@ -1,6 +1,6 @@
 package dev.gramme.runtime.doctor;
 
-import dev.gramme.api.backup.LastBackup;
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.model.text.Units;
 import dev.gramme.runtime.vitals.Vitals;
@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -22,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * The one check of {@code gramme doctor} for background work that doesn't finish. All such work is a {@link Stall}.
- * Streams, sites, purges and backups only have their own rule ids and fields in {@link NodeFacts}, which are released.
+ * Streams, sites and purges only have their own rule ids and fields in {@link NodeFacts}, which are released.
  *
  * @param title a format for the task, how long it has waited, and the nodes
  */
@@ -41,15 +40,14 @@ record OverdueWork(String title) implements Rule.Check {
         evidence.knownFacts()
                 .forEach((node, facts) ->
                         collect(facts, evidence, (rule, stall) -> all.add(new Overdue(rule, List.of(node), stall))));
-        backup(evidence).ifPresent(stall -> all.add(new Overdue(Rule.BACKUP_OVERDUE, List.of(), stall)));
         all.stream()
                 .filter(each -> each.rule == findings.rule())
                 .collect(Collectors.groupingBy(each -> each.stall.task(), LinkedHashMap::new, Collectors.toList()))
                 .values()
-                .forEach(reports -> report(reports, findings));
+                .forEach(reports -> report(reports, evidence, findings));
     }
 
-    private void report(List<Overdue> reports, Findings findings) {
+    private void report(List<Overdue> reports, Evidence evidence, Findings findings) {
         SortedSet<String> nodes = new TreeSet<>();
         SortedSet<String> awaited = new TreeSet<>();
         for (Overdue each : reports) {
@@ -62,16 +60,23 @@ record OverdueWork(String title) implements Rule.Check {
                 .mapToLong(Stall::succeededSecondsAgo)
                 .filter(ago -> ago > 0)
                 .min();
+        List<String> causes =
+                findings.causes(cause -> awaited.isEmpty() || !Collections.disjoint(awaited, cause.nodes()));
+        // Only a purge waits for ever: all other work goes on with a majority, or is advised on elsewhere.
+        String orRemove = findings.rule() == Rule.PURGE_BLOCKED && !awaited.isEmpty() ? evidence.removalAdvice() : "";
         findings.add(
                 nodes,
                 String.format(
                         Locale.ROOT, title, longest.task(), Units.seconds(longest.seconds()), Findings.names(nodes)),
-                (awaited.isEmpty() ? "" : "It waits for " + Findings.names(awaited) + ". ")
-                        + (succeeded.isEmpty()
-                                ? ""
-                                : "It last succeeded " + Units.seconds(succeeded.getAsLong()) + " ago. ")
-                        + findings.causes(cause -> awaited.isEmpty() || !Collections.disjoint(awaited, cause.nodes()))
-                        + longest.advice());
+                Explanation.of(awaited.isEmpty() ? "" : "It waits for " + Findings.names(awaited) + ".")
+                        .alsoObserved(
+                                succeeded.isEmpty()
+                                        ? ""
+                                        : "It last succeeded " + Units.seconds(succeeded.getAsLong()) + " ago.")
+                        .possibly(
+                                causes,
+                                causes.isEmpty() ? "" : "Fix those findings first, and run `gramme doctor` again.")
+                        .withRemedy(longest.advice() + " " + orRemove));
     }
 
     private static void collect(NodeFacts facts, Evidence evidence, BiConsumer<Rule, Stall> overdue) {
@@ -81,8 +86,7 @@ record OverdueWork(String title) implements Rule.Check {
             }
         }
         if (facts.purgesBlockedMillis() > MAX_PURGE_DELAY_MILLIS) {
-            String advice =
-                    "`gramme repair` shows the details. Start the nodes that are down, or remove any that is permanently lost.";
+            String advice = "Bring back the members that are away. `gramme repair` shows the details.";
             overdue.accept(
                     Rule.PURGE_BLOCKED,
                     new Stall(Stall.PURGES, facts.purgesBlockedMillis() / 1_000, advice, facts.purgesWaitFor(), 0));
@@ -92,7 +96,7 @@ record OverdueWork(String title) implements Rule.Check {
             String advice = unable.isEmpty()
                     ? "Look for a slow disk or an overloaded node, or lower the write rate."
                     : "Publishing needs a majority of the stream's owners, so bring back " + Findings.names(unable)
-                            + ".";
+                            + ", with room on their disks.";
             overdue.accept(
                     Rule.STREAM_LAG, new Stall("A change stream", facts.changesLagMillis() / 1_000, advice, unable, 0));
         }
@@ -100,7 +104,7 @@ record OverdueWork(String title) implements Rule.Check {
             if (millis > MAX_SITE_LAG_MILLIS) {
                 List<String> unable = unable(
                         evidence.ringMembers().filter(member -> member.zone().equals(zone)));
-                String advice = "Local reads there may be stale. Check its members, and the link to it.";
+                String advice = "Check its members, and the link to it. Until then, local reads there may be stale.";
                 overdue.accept(Rule.SITE_LAG, new Stall("The site " + zone, millis / 1_000, advice, unable, 0));
             }
         });
@@ -110,18 +114,5 @@ record OverdueWork(String title) implements Rule.Check {
         return members.filter(member -> !member.liveness().equals("up") || !member.writable())
                 .map(Member::id)
                 .toList();
-    }
-
-    /** A member that was down has missed a backup's report, so the youngest one that any member knows of counts. */
-    private static Optional<Stall> backup(Evidence evidence) {
-        return evidence.facts().values().stream()
-                .flatMap(facts -> Stream.ofNullable(facts.lastBackup()))
-                .min(Comparator.comparingLong(LastBackup::ageSeconds))
-                .filter(last -> last.ageSeconds() > last.overdueAfterSeconds())
-                .map(last -> Stall.of(
-                        "The last complete backup",
-                        last.ageSeconds(),
-                        "The next one was due after " + Units.seconds(last.overdueAfterSeconds())
-                                + ". Check the output of the job that runs `gramme backup`."));
     }
 }

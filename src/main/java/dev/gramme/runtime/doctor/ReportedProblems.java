@@ -1,12 +1,15 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.protocol.membership.MemberWarnings;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -14,13 +17,23 @@ import java.util.stream.Stream;
 /**
  * A check of {@code gramme doctor} for problems that nodes recognise themselves, such as an expiring certificate. Each
  * node reports them as lines of text, labelled with the id of a {@link Rule}. This check combines all lines for its
- * rule into one finding, whose advice is those lines.
+ * rule into one finding, which {@linkplain Findings#quote quotes} them.
  *
  * @param title of the finding; {@code %s} stands for the nodes that have reported a problem
+ * @param causes the possible ones; empty if the nodes' words leave nothing open
+ * @param check tells them apart
  */
-record ReportedProblems(String title) implements Rule.Check {
+record ReportedProblems(String title, List<String> causes, String check) implements Rule.Check {
     /** The texts of many nodes often differ only in an address. */
     private static final int MAX_TEXTS = 3;
+
+    ReportedProblems(String title) {
+        this(title, List.of(), "");
+    }
+
+    ReportedProblems possibly(String howToTell, String... possibleCauses) {
+        return new ReportedProblems(title, List.of(possibleCauses), howToTell);
+    }
 
     @Override
     public void apply(Evidence evidence, Findings findings) {
@@ -31,14 +44,23 @@ record ReportedProblems(String title) implements Rule.Check {
         }
         SortedSet<String> nodes = new TreeSet<>();
         byText.values().forEach(nodes::addAll);
-        String texts = byText.keySet().stream()
+        List<Explanation> quotes = byText.keySet().stream()
                 .limit(MAX_TEXTS)
-                .map(Findings::sentence)
-                .collect(Collectors.joining(" "));
+                .map(text -> Findings.quote("", text))
+                .toList();
         String more = byText.size() > MAX_TEXTS
                 ? " Run `gramme status` at each node to see all " + byText.size() + " messages."
                 : "";
-        findings.add(nodes, title.replace("%s", Findings.names(nodes)), texts + more);
+        findings.add(
+                nodes,
+                title.replace("%s", Findings.names(nodes)),
+                Explanation.of(join(quotes, Explanation::observed) + more)
+                        .possibly(causes, check)
+                        .withRemedy(join(quotes, Explanation::remedy)));
+    }
+
+    private static String join(List<Explanation> quotes, Function<Explanation, String> part) {
+        return quotes.stream().map(part).distinct().collect(Collectors.joining(" "));
     }
 
     /** Reports the problems that have no rule of their own, or one that only a newer version knows. */
@@ -49,14 +71,16 @@ record ReportedProblems(String title) implements Rule.Check {
                 .collect(Collectors.toSet());
         nodesByText(evidence, rule -> !covered.contains(rule))
                 .forEach((text, nodes) ->
-                        findings.add(nodes, Findings.names(nodes) + " reported a problem", Findings.sentence(text)));
+                        findings.add(nodes, Findings.names(nodes) + " reported a problem", Findings.quote("", text)));
         for (Member member : evidence.status().members()) {
             boolean hasOwnRule =
                     Whereabouts.of(member, evidence).absence().reason().isPresent()
                             || member.problem().contains(MemberWarnings.REFUSING_DUPLICATE);
             if (!member.problem().isEmpty() && !hasOwnRule) {
                 findings.add(
-                        member.id(), "There is a problem with " + member.id(), Findings.sentence(member.problem()));
+                        member.id(),
+                        evidence.status().seenBy() + " has a problem with " + member.id(),
+                        Findings.quote("", member.problem()));
             }
         }
     }

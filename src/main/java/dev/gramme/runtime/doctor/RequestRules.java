@@ -1,10 +1,12 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.model.text.Units;
 import dev.gramme.runtime.failures.FailureType;
 import dev.gramme.runtime.failures.RecentFailures;
 import dev.gramme.runtime.failures.RecentFailures.Group;
 import dev.gramme.runtime.vitals.Vitals;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -19,8 +21,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The checks of {@code gramme doctor} for what applications see. Each type of failure is one finding, which quotes the
- * causes that earlier rules have found, and then the largest groups with their latest explanation. Titles go into the
+ * The checks of {@code gramme doctor} for what applications see. Each type of failure is one finding, which shows the
+ * largest groups with their latest explanation, and takes its possible causes from earlier rules. Titles go into the
  * history, which is not filtered for its reader, so only the advice names buckets and senders.
  */
 final class RequestRules {
@@ -61,7 +63,7 @@ final class RequestRules {
     static void failing(Evidence evidence, Findings findings) {
         boolean areMany =
                 !beyond(MAX_FAILED_SHARE, Vitals.Requests::failed, evidence).isEmpty();
-        String causes = causes(evidence, findings);
+        List<String> causes = causes(evidence, findings);
         incidents(evidence)
                 .filter(each -> !each.type.isRefusal() && (areMany || each.isLasting()))
                 .limit(MAX_TYPES)
@@ -77,7 +79,7 @@ final class RequestRules {
                                         MIN_REQUESTS,
                                         MAX_FAILED_SHARE * sum(each.byNode.keySet(), Vitals.Requests::ended, evidence)))
                 .limit(MAX_TYPES)
-                .forEach(each -> report(each, "were refused", "", evidence, findings));
+                .forEach(each -> report(each, "were refused", List.of(), evidence, findings));
     }
 
     static void slow(Evidence evidence, Findings findings) {
@@ -87,8 +89,13 @@ final class RequestRules {
             findings.add(
                     nodes,
                     subject(slow, nodes, evidence) + "took over a second",
-                    "That is " + slow + " in the last " + Vitals.WINDOW_SECONDS + " s. " + causes(evidence, findings)
-                            + "`gramme top` shows what they waited for.");
+                    Explanation.of("That is " + slow + " in the last " + Vitals.WINDOW_SECONDS + " s.")
+                            .possibly(
+                                    causes(
+                                            evidence,
+                                            findings,
+                                            "The load is more than the nodes' CPUs or disks can serve."),
+                                    "`gramme top` shows what they waited for."));
         }
     }
 
@@ -114,13 +121,15 @@ final class RequestRules {
                 + Findings.names(nodes) + " ";
     }
 
-    private static String causes(Evidence evidence, Findings findings) {
-        String stopped = evidence.absentMembers().stream()
+    private static List<String> causes(Evidence evidence, Findings findings, String... others) {
+        List<String> causes = new ArrayList<>(findings.causes(any -> true));
+        evidence.absentMembers().stream()
                 .filter(away ->
                         away.state() == Whereabouts.State.RESTARTING && !findings.has(Rule.MEMBER_DOWN, away.id()))
-                .map(away -> "Possible cause: " + away.id() + " was stopped. ")
-                .collect(Collectors.joining());
-        return findings.causes(any -> true) + stopped + new RequestWaits(evidence).contention();
+                .forEach(away -> causes.add(away.id() + " was stopped."));
+        new RequestWaits(evidence).contention().ifPresent(causes::add);
+        causes.addAll(List.of(others));
+        return causes;
     }
 
     /** The types that still occur, the most frequent first. */
@@ -147,7 +156,8 @@ final class RequestRules {
         return facts.failures();
     }
 
-    private static void report(Incident incident, String verb, String causes, Evidence evidence, Findings findings) {
+    private static void report(
+            Incident incident, String verb, List<String> causes, Evidence evidence, Findings findings) {
         Set<String> nodes = incident.byNode.keySet();
         String why = incident.type.title();
         findings.add(
@@ -155,15 +165,21 @@ final class RequestRules {
                 subject(incident.sum(RecentFailures::inWindow), nodes, evidence)
                         + verb
                         + (why.isEmpty() ? "" : ": " + Character.toLowerCase(why.charAt(0)) + why.substring(1)),
-                causes + describe(incident));
+                describe(incident)
+                        .possibly(
+                                causes,
+                                causes.isEmpty()
+                                        ? ""
+                                        : "`gramme top` shows what slow and failed requests waited for."));
     }
 
-    private static String describe(Incident incident) {
+    private static Explanation describe(Incident incident) {
         List<Group> groups = largestGroups(incident);
         long others = incident.sum(RecentFailures::inMinute)
                 - groups.stream().mapToLong(Group::inMinute).sum();
         if (groups.isEmpty()) {
-            return "That is " + Units.count(others, "operation") + " in the last minute. " + incident.type.remedy();
+            return Explanation.of("That is " + Units.count(others, "operation") + " in the last minute.")
+                    .withRemedy(incident.type.remedy());
         }
         Map<String, StringJoiner> byDetail = new LinkedHashMap<>();
         for (Group group : groups) {
@@ -173,16 +189,16 @@ final class RequestRules {
                             + (group.bucket().isEmpty() ? "" : " on " + group.bucket())
                             + (group.sender().isEmpty() ? "" : " from " + group.sender()));
         }
-        return "In the last minute, this hit "
-                + byDetail.values().stream()
-                        .map(text -> Findings.sentence(text.toString()))
-                        .collect(Collectors.joining(" Also "))
-                + (others > 0 ? " There were " + others + " more. " : " ")
-                + groups.stream()
+        return Explanation.of("In the last minute, this hit "
+                        + byDetail.values().stream()
+                                .map(text -> Findings.sentence(text.toString()))
+                                .collect(Collectors.joining(" Also "))
+                        + (others > 0 ? " There were " + others + " more." : ""))
+                .withRemedy(groups.stream()
                         .map(Group::hint)
                         .distinct()
                         .map(Findings::sentence)
-                        .collect(Collectors.joining(" "));
+                        .collect(Collectors.joining(" ")));
     }
 
     private static List<Group> largestGroups(Incident incident) {

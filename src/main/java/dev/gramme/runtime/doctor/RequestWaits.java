@@ -5,6 +5,7 @@ import dev.gramme.api.cluster.Top;
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -52,13 +53,12 @@ final class RequestWaits {
         return shareByNode.getOrDefault(node, 0.0);
     }
 
-    /** A sentence and a space if they waited much for the locks of one bucket; otherwise empty. */
-    String contention() {
+    /** A sentence if they waited much for the locks of one bucket; otherwise empty. */
+    Optional<String> contention() {
         return lockedShareByBucket.entrySet().stream()
                 .max(Map.Entry.comparingByValue())
                 .filter(most -> most.getValue() >= MIN_LOCKED_SHARE)
                 .map(most -> "Slow requests waited " + Findings.percent(most.getValue()) + " of their time for keys of "
-                        + most.getKey() + " that other transactions had locked. ")
-                .orElse("");
+                        + most.getKey() + " that other transactions had locked.");
     }
 }

@@ -1,6 +1,8 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.runtime.vitals.Vitals;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
@@ -22,6 +24,9 @@ final class ResourceRules {
     /** Among three members, the shared one loses twice as much as each other. */
     private static final double SHARED_NODE_FACTOR = 1.5;
 
+    private static final List<String> LOSS_CAUSES = List.of(
+            "A link is overloaded, or an interface or a cable is faulty.", "A path has a smaller MTU than its ends.");
+
     private ResourceRules() {}
 
     static void scarce(Evidence evidence, Findings findings) {
@@ -31,7 +36,8 @@ final class ResourceRules {
                         .forEach(resource -> findings.add(
                                 node,
                                 node + " is running out of " + resource.name(),
-                                "It uses " + resource.used() + " of " + resource.limit() + ". " + resource.advice())));
+                                Explanation.of("It uses " + resource.used() + " of " + resource.limit() + ".")
+                                        .withRemedy(resource.advice()))));
     }
 
     static boolean isScarce(Vitals.Resource resource) {
@@ -43,16 +49,31 @@ final class ResourceRules {
                 .forEach((node, vitals) -> strainedHeap(vitals)
                         .ifPresent(heap -> findings.add(
                                 node,
-                                "The heap of " + node + " is too small: garbage collection takes "
-                                        + Findings.percent(machine(vitals).gcShare()) + " of its time",
-                                "At least " + heap.used() + " of " + heap.limit()
-                                        + " MiB stay in use. Raise `--memory`, or send fewer large values at once.")));
+                                "Garbage collection takes "
+                                        + Findings.percent(machine(vitals).gcShare()) + " of the time of " + node,
+                                explain(heap))));
+    }
+
+    private static Explanation explain(Vitals.Resource heap) {
+        Explanation seen = Explanation.of("At least " + heap.used() + " of " + heap.limit() + " MiB stay in use.");
+        return isTight(heap)
+                ? seen.causedBy("The heap is too small for what the node holds in it.")
+                        .withRemedy(Vitals.Resource.HEAP_REMEDY)
+                : seen.possibly(
+                        List.of(
+                                "Clients send many large values at once.",
+                                "Collections are slow, because the node lacks CPU or is swapped out."),
+                        "`gramme top` shows the largest values, and `vmstat 1` shows swapping.");
+    }
+
+    private static boolean isTight(Vitals.Resource heap) {
+        return heap.used() > TIGHT_HEAP_SHARE * heap.limit();
     }
 
     static Optional<Vitals.Resource> strainedHeap(Vitals vitals) {
         return vitals.resource(Vitals.Resource.HEAP)
-                .filter(heap -> machine(vitals).gcShare()
-                        > (heap.used() > TIGHT_HEAP_SHARE * heap.limit() ? MAX_GC_SHARE_OF_TIGHT_HEAP : MAX_GC_SHARE));
+                .filter(heap ->
+                        machine(vitals).gcShare() > (isTight(heap) ? MAX_GC_SHARE_OF_TIGHT_HEAP : MAX_GC_SHARE));
     }
 
     /**
@@ -77,12 +98,30 @@ final class ResourceRules {
                 shares.values().stream().mapToDouble(Double::doubleValue).summaryStatistics();
         boolean standsOut = share > SHARED_NODE_FACTOR * others.getMax();
         List<String> blamed = standsOut ? List.of(worst) : lossy;
-        if ((standsOut && others.getSum() > share / 4) || blamed.stream().anyMatch(new LinkMap(evidence)::hasTrouble)) {
+        if (!(standsOut && others.getSum() > share / 4)
+                && blamed.stream().noneMatch(new LinkMap(evidence)::hasTrouble)) {
+            return;
+        }
+        Explanation seen = Explanation.of(
+                "The loss is worst at " + worst + ", which misses or retransmits " + Findings.percent(share) + ".");
+        String check = "Run `ip -s link` on the machines, and `ping -M do -s 1472` between them.";
+        List<String> unreported = evidence.unreported();
+        if (!unreported.isEmpty()) {
+            // A node also counts what it retransmits to a member that is unreachable, and whose own count is missing.
+            List<String> causes = new ArrayList<>(LOSS_CAUSES);
+            causes.addFirst("They are lost on the way to " + Findings.names(unreported) + ".");
             findings.add(
-                    blamed,
-                    "The network loses packets of " + Findings.names(blamed),
-                    "The packet loss is worst at " + worst + ", which misses or retransmits " + Findings.percent(share)
-                            + ". Check its interfaces (`ip -s link`), the MTU, and whether its link is overloaded.");
+                    List.of(),
+                    "TCP packets are being lost",
+                    seen.alsoObserved("The report of " + Findings.names(unreported) + " is missing.")
+                            .possibly(causes, check));
+        } else if (standsOut && others.getSum() > share / 4) {
+            findings.add(worst, "The network loses packets of " + worst, seen.possibly(LOSS_CAUSES, check));
+        } else {
+            findings.add(
+                    lossy,
+                    "TCP packets are lost on connections of " + Findings.names(lossy),
+                    seen.possibly(LOSS_CAUSES, check));
         }
     }
 

@@ -2,9 +2,11 @@ package dev.gramme.runtime.doctor;
 
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.EvictedMember;
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.RingChange;
 import dev.gramme.api.cluster.RingHead;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.text.Units;
 import java.util.List;
@@ -25,7 +27,9 @@ final class RingRules {
             findings.add(
                     List.of(),
                     "The ring has only " + Units.count(members, "member") + " for " + ring.replicas() + " replicas",
-                    "Keys have fewer copies than intended. Add nodes, or lower the number of replicas.");
+                    Explanation.of("Keys have fewer copies than intended.")
+                            .withRemedy("Add nodes. If fewer copies are enough, run `gramme cluster replicas " + members
+                                    + "` and `gramme cluster commit`."));
         }
     }
 
@@ -37,8 +41,9 @@ final class RingRules {
             findings.add(
                     List.of(),
                     "Each key has a single copy, although the ring has " + members + " members",
-                    "The loss of any disk loses data. Run `gramme cluster replicas " + Math.min(members, 3)
-                            + "` and commit it, or with `--follow`, set `--follow-replicas 3`.");
+                    Explanation.of("The loss of any disk loses data.")
+                            .withRemedy("Run `gramme cluster replicas " + Math.min(members, 3)
+                                    + "` and `gramme cluster commit`, or with `--follow`, set `--follow-replicas 3`."));
         }
     }
 
@@ -51,8 +56,9 @@ final class RingRules {
             findings.add(
                     without,
                     "No zone is set for " + Findings.names(without) + ", although other members have one",
-                    "That counts as a separate zone, so two copies of a key may share a real one. Set `--zone`, then run"
-                            + " `gramme cluster zone " + without.getFirst() + " ZONE` and commit it.");
+                    Explanation.of("That counts as a separate zone, so two copies of a key may share a real one.")
+                            .withRemedy("Set `--zone`, then run" + " `gramme cluster zone " + without.getFirst()
+                                    + " ZONE` and `gramme cluster commit`."));
         }
     }
 
@@ -77,23 +83,47 @@ final class RingRules {
             findings.add(
                     blockers,
                     "The ring change can't finish without " + Findings.names(blockers),
-                    evidence.absentMembers().stream().allMatch(Whereabouts::isDown)
-                            ? "Start each of these nodes, or run `gramme cluster remove --force` if one is permanently lost."
-                                    + (blockers.size() == 1 && evidence.status().eviction() == null
-                                            ? " To go on without losing its data, run `gramme cluster evict "
-                                                    + blockers.getFirst() + "`."
-                                            : "")
-                            : "It continues when they are back. The findings above say why they are away.");
+                    Explanation.of("A ring change needs every member. The findings above say why these are away.")
+                            .withRemedy("It continues when they are back. " + waysOut(blockers, evidence)));
         }
+    }
+
+    /** The steps that lose nothing come first. */
+    private static String waysOut(List<String> blockers, Evidence evidence) {
+        RingHead ring = evidence.status().ring();
+        if (!evidence.reachesMajority()) {
+            return "";
+        }
+        if (!evidence.mayCancelChange()) {
+            return evidence.removalAdvice();
+        }
+        String cancel = "To give the change up, run `gramme cluster cancel`. ";
+        if (!ring.members().containsAll(blockers)) {
+            // A joining node is away. A plan that removes it would change nothing, and be refused.
+            return cancel;
+        }
+        boolean mayEvict = evidence.absentMembers().size() == 1
+                && evidence.mayAdviseRemoval(blockers)
+                && evidence.status().eviction() == null
+                && evidence.status().sites().isEmpty()
+                && evidence.status().change() instanceof RingChange change
+                && change.to() instanceof RingHead next
+                && next.members().contains(blockers.getFirst())
+                && Math.min(ring.replicas(), next.replicas()) >= Eviction.MIN_REPLICAS
+                && next.members().size() > next.replicas();
+        String evict = "To go on without losing its data, run `gramme cluster evict " + blockers.getFirst()
+                + "` and `gramme cluster commit`. ";
+        return cancel + (mayEvict ? evict : "") + evidence.removalAdvice();
     }
 
     static void eviction(Evidence evidence, Findings findings) {
         if (evidence.status().eviction() instanceof EvictedMember evicted) {
-            String waiting = evicted.waitingFor().isEmpty() ? "" : Findings.sentence(evicted.waitingFor()) + " ";
             findings.add(
                     evicted.node(),
                     evicted.summary(),
-                    waiting + "Purges of tombstones wait until " + evicted.node() + " is back in the ring.");
+                    Findings.quote("", evicted.waitingFor())
+                            .alsoObserved(
+                                    "Purges of tombstones wait until " + evicted.node() + " is back in the ring."));
         }
     }
 
@@ -101,7 +131,10 @@ final class RingRules {
         ClusterStatus status = evidence.status();
         if (status.change() != null) {
             if (blockers(evidence).isEmpty()) {
-                findings.add(List.of(), "The ring is changing", "`gramme status --watch` follows the progress.");
+                findings.add(
+                        List.of(),
+                        "The ring is changing",
+                        Explanation.of("").withRemedy("`gramme status --watch` follows the progress."));
             }
             return;
         }
@@ -112,11 +145,16 @@ final class RingRules {
                     && !member.standing().equals("leaving-for-restart")) {
                 String ifLeft = member.storedBytes() == 0
                         ? "you can stop it."
-                        : "it still has " + Units.bytes(member.storedBytes()) + " to hand off or delete.";
+                        : "keep it running until it has handed off or deleted its " + Units.bytes(member.storedBytes())
+                                + ".";
                 findings.add(
                         member.id(),
                         member.id() + " is not in the ring",
-                        "If it is new, commit the plan to add it. If it has left, " + ifLeft);
+                        Explanation.of("")
+                                .possibly(
+                                        List.of("It is new.", "It has left."),
+                                        "`gramme cluster plan` lists it if it waits to join.")
+                                .withRemedy("If it is new, commit the plan to add it. If it has left, " + ifLeft));
             }
         }
         long staged = status.staged().stream()
@@ -126,7 +164,8 @@ final class RingRules {
             findings.add(
                     List.of(),
                     Units.count(staged, "ring change is", "ring changes are") + " staged",
-                    "Review the plan with `gramme cluster plan`, then commit or cancel it.");
+                    Explanation.of("")
+                            .withRemedy("Review the plan with `gramme cluster plan`, then commit or cancel it."));
         }
     }
 }

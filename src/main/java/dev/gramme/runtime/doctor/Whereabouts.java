@@ -51,15 +51,22 @@ record Whereabouts(Member member, State state, String witness, Absence absence) 
     }
 
     private static State stateOf(Member member, Absence absence, Evidence evidence) {
-        if (absence.reason().isPresent()) {
-            return absence.error().isEmpty() && absence.isRunning() ? State.REFUSED : State.FAILED;
+        // A witness that was cut off still remembers a stop or an error, although the member may be back.
+        boolean hasReported = evidence.facts().containsKey(member.id());
+        boolean isReached = hasReported || !evidence.connectedTo(member.id()).isEmpty();
+        boolean isBack = isReached && !wasHeardWithin(MAX_SILENCE_MILLIS, member);
+        if (!absence.error().isEmpty() && !(isBack && hasReported)) {
+            return State.FAILED;
         }
-        if (hasAnnouncedStop(member) && wasHeardWithin(MAX_RESTART_MILLIS, member)) {
+        if (!absence.refusal().isEmpty()) {
+            return absence.isRunning() ? State.REFUSED : isReached ? State.UNRESPONSIVE : State.FAILED;
+        }
+        if (hasAnnouncedStop(member) && wasHeardWithin(MAX_RESTART_MILLIS, member) && !isBack) {
             return State.RESTARTING;
         }
         boolean wasJustHeard = wasHeardWithin(MAX_SILENCE_MILLIS, member)
                 && !Vitals.PeerView.isPortClosed(evidence.linkError(member.id()));
-        return absence.isRunning() || wasJustHeard ? State.UNRESPONSIVE : State.SILENT;
+        return absence.isRunning() || wasJustHeard || isReached ? State.UNRESPONSIVE : State.SILENT;
     }
 
     static boolean hasAnnouncedStop(Member member) {

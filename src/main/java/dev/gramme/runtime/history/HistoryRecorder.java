@@ -50,12 +50,7 @@ public final class HistoryRecorder implements AutoCloseable {
     }
 
     private static double pausedShare(@Nullable Vitals vitals) {
-        return vitals == null
-                ? 0
-                : vitals.delays().stream()
-                        .filter(delay -> delay.what().equals(Vitals.Delay.PAUSED))
-                        .mapToDouble(Vitals.Delay::share)
-                        .sum();
+        return vitals == null ? 0 : vitals.pausedShare();
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // A tick logs its own failure.

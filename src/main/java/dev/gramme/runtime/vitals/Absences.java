@@ -31,6 +31,11 @@ public final class Absences {
 
     private static final int RUNNING_SAMPLES = 10;
 
+    static final String SOME_SEALS_FAIL =
+            "some of their messages fail authentication, although others have just passed."
+                    + " If you have changed a --cluster-key-file, compare the files of both nodes. Otherwise, look for a"
+                    + " network device that damages packets";
+
     /**
      * One second's evidence about a member.
      *
@@ -73,6 +78,10 @@ public final class Absences {
                     .filter(text -> !text.isEmpty())
                     .findFirst()
                     .orElse("");
+            if (current.equals(PeerStatus.WRONG_KEY) && silentSamples < RUNNING_SAMPLES) {
+                // A batch has failed its seal, but others have just passed. That doesn't prove another key.
+                current = SOME_SEALS_FAIL;
+            }
             if (!current.isEmpty()) {
                 error = "";
                 refusal = current;
@@ -145,7 +154,7 @@ public final class Absences {
         int needed = wasInService ? Math.max(2, members.size() / 2 + 1) : 1;
         return isAccepted || refusing.size() < needed
                 ? Optional.empty()
-                : Optional.of("this node is not ready, because no other member accepts it. About " + refusing.firstKey()
+                : Optional.of("this node is not ready, because no other member accepts it; about " + refusing.firstKey()
                         + ": " + refusing.firstEntry().getValue().refusal);
     }
 

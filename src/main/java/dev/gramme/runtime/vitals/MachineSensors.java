@@ -66,12 +66,12 @@ public final class MachineSensors implements AutoCloseable {
                 Vitals.Resource.HEAP,
                 Vitals.WINDOW_SECONDS,
                 () -> new Use((runtime.totalMemory() - runtime.freeMemory()) >> 20, runtime.maxMemory() >> 20),
-                "Raise `--memory`, or send fewer large values at once.");
+                Vitals.Resource.HEAP_REMEDY);
         sensors.watchResource(
                 "container memory (MiB)",
                 PEAK_SECONDS,
                 () -> memory,
-                "At the limit, the kernel kills the node. Raise the memory limit, or lower `--memory`.");
+                "Raise the memory limit, because the kernel kills a node that reaches it.");
         sensors.watchResource(
                 "threads", PEAK_SECONDS, () -> threads, "Raise the limit of its container or service (`TasksMax=`).");
         sensors.watchResource(Vitals.Resource.INODES, 1, inodes, Inodes.REMEDY);

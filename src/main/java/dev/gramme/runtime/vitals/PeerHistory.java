@@ -2,6 +2,7 @@ package dev.gramme.runtime.vitals;
 
 import dev.gramme.transport.PeerStatus;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** Turns one sample per second of the connection to a peer into a {@link Vitals.PeerView}. */
@@ -11,7 +12,8 @@ final class PeerHistory {
 
     private static final int MIN_SATURATED_SECONDS = 3;
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final long RESTARTS_KEPT_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final int MAX_RESTARTS = 100;
+    private static final int RECENT_RESTART_SECONDS = 300;
 
     private final Samples roundTripNanos = new Samples(Vitals.WINDOW_SECONDS);
     private final Samples troubledNanos = new Samples(Vitals.WINDOW_SECONDS);
@@ -62,6 +64,9 @@ final class PeerHistory {
     private void started(long bootId, long nowNanos) {
         if (knownBootId != 0) {
             restartNanos.addLast(nowNanos);
+            if (restartNanos.size() > MAX_RESTARTS) {
+                restartNanos.removeFirst();
+            }
         }
         knownBootId = bootId;
         connections = 0;
@@ -70,10 +75,20 @@ final class PeerHistory {
         avoidedNanos.clear();
     }
 
+    /** The oldest first. */
+    List<Long> secondsSinceRestarts(long nowNanos) {
+        restartNanos.removeIf(nanos -> nowNanos - nanos > Restarts.KEPT_SECONDS * SECOND_NANOS);
+        return restartNanos.stream()
+                .map(nanos -> (nowNanos - nanos) / SECOND_NANOS)
+                .toList();
+    }
+
     private int restarts(long nowNanos) {
-        restartNanos.removeIf(nanos -> nowNanos - nanos > RESTARTS_KEPT_NANOS);
-        boolean isRecent =
-                !restartNanos.isEmpty() && nowNanos - restartNanos.getLast() < Vitals.WINDOW_SECONDS * SECOND_NANOS;
-        return isRecent ? restartNanos.size() : 0;
+        List<Long> ages = secondsSinceRestarts(nowNanos);
+        return ages.isEmpty() || ages.getLast() >= Vitals.WINDOW_SECONDS
+                ? 0
+                : (int) ages.stream()
+                        .filter(age -> age <= RECENT_RESTART_SECONDS)
+                        .count();
     }
 }

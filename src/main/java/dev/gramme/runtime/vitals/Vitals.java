@@ -43,6 +43,13 @@ public record Vitals(
         public static final Machine CALM = new Machine(0, 0, 0);
     }
 
+    public double pausedShare() {
+        return delays.stream()
+                .filter(delay -> delay.what.equals(Delay.PAUSED))
+                .mapToDouble(Delay::share)
+                .sum();
+    }
+
     public Optional<Resource> resource(String name) {
         return resources.stream().filter(each -> each.name.equals(name)).findAny();
     }
@@ -80,6 +87,8 @@ public record Vitals(
     @RegisterForReflection
     public record Resource(String name, long used, long limit, String advice) {
         public static final String HEAP = "heap memory (MiB)";
+        public static final String HEAP_REMEDY =
+                "Raise `--memory` (in a container, its memory limit), or send fewer large values at once.";
         public static final String INODES = "inodes";
         public static final String DESCRIPTORS = "file descriptors";
 

@@ -57,6 +57,9 @@ public final class VitalsWatch implements AutoCloseable {
     private final Map<NodeId, PeerHistory> histories = new HashMap<>();
     private final InboundBlock inboundBlock = new InboundBlock();
 
+    private final long startedNanos = System.nanoTime();
+
+    private volatile Map<String, List<Long>> restartsOfPeers = Map.of();
     private volatile @Nullable Vitals latest;
     private volatile long sampledNanos = System.nanoTime();
     private volatile boolean isBlocked;
@@ -119,6 +122,11 @@ public final class VitalsWatch implements AutoCloseable {
                         + " Allow inbound connections to " + own.bridge() + " in the firewall or network policy, or"
                         + " correct this address with --advertise. If the node has just moved, a DNS cache may still"
                         + " have its old address");
+    }
+
+    public Restarts restarts(boolean followsCrash) {
+        return new Restarts(
+                TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos), followsCrash, restartsOfPeers);
     }
 
     public double cpuWaitShare() {
@@ -217,6 +225,10 @@ public final class VitalsWatch implements AutoCloseable {
             views.put(
                     peer.name(), history.sample(status, view.bootId(peer), siteMillis, isAvoided.test(peer), nowNanos));
         });
+        Map<String, List<Long>> restarts = new TreeMap<>();
+        histories.forEach((peer, history) -> restarts.put(peer.name(), history.secondsSinceRestarts(nowNanos)));
+        restarts.values().removeIf(List::isEmpty);
+        restartsOfPeers = restarts;
         return views;
     }
 

@@ -366,13 +366,15 @@ public final class BackupRun {
     }
 
     /**
-     * Tells the members that a backup is complete, for their metrics and the alert about overdue backups. It is enough
+     * Tells the members how a backup has ended, for their metrics, the alert about overdue backups and the doctor. It is enough
      * if one of them hears of it.
      */
-    public void report(Duration overdueAfter) {
+    public void report(boolean isComplete, Duration overdueAfter) {
+        // A member before 0.9 refuses the parameter, so it can't take a failure for a complete backup.
+        String query = "?overdueAfter=" + overdueAfter.toSeconds() + (isComplete ? "" : "&failed=true");
         for (BackupSource source : members.sources()) {
             try {
-                source.client().post("/v1/backups/reports?overdueAfter=" + overdueAfter.toSeconds(), LastBackup.class);
+                source.client().post("/v1/backups/reports" + query, LastBackup.class);
             } catch (RestClient.RequestFailedException olderOrAway) {
                 // The next backup tells it again.
             }

@@ -15,6 +15,7 @@ import dev.gramme.http.Problem;
 import dev.gramme.runtime.failures.OperationTally;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.vitals.Absence;
+import dev.gramme.runtime.vitals.Restarts;
 import dev.gramme.runtime.vitals.Vitals;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Three healthy nodes whose figures lie just within the rules' thresholds. A test changes n2, or the whole cluster. */
 public final class ExaminedCluster {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
+    private static final Vitals.PeerView TIMED_OUT = new Vitals.PeerView(0, 1, 0, 11, "timed out", 0, 0, 20, 0);
 
     String liveness = "up";
     String standing = "serving";
@@ -50,6 +52,17 @@ public final class ExaminedCluster {
 
     @Nullable
     LastBackup lastBackup;
+
+    @Nullable
+    LastBackup failedBackup;
+
+    /** Of n2, as the others remember them. */
+    List<Long> secondsSinceRestarts = List.of();
+
+    long uptimeSeconds = 100_000;
+    boolean followsCrash;
+    String http = "n2:8470";
+    String phase = "prepared";
 
     long purgesBlockedMillis = 3_500_000;
     final List<NodeProblem> problems = new ArrayList<>();
@@ -83,6 +96,7 @@ public final class ExaminedCluster {
 
     int replicas = 3;
     boolean isChanging;
+    String livenessOfN3 = "up";
     String standingOfN3 = "serving";
     long askingMillis;
     double allPerSecond = 10_000;
@@ -102,18 +116,27 @@ public final class ExaminedCluster {
         liveness = "down";
         lastHeardMillis = 11_000;
         reports = false;
+        links.putIfAbsent("n1>n2", TIMED_OUT);
+        links.putIfAbsent("n3>n2", TIMED_OUT);
+    }
+
+    /** Leaves n1 alone. */
+    void isolate() {
+        silence();
+        livenessOfN3 = "down";
+        links.put("n1>n3", TIMED_OUT);
     }
 
     public ClusterStatus status() {
         RingHead ring = new RingHead(1, "", replicas, 8, NODES, eviction == null ? null : eviction.node());
         RingChange change =
-                new RingChange(List.of(new RingChange.Progress("n2", "prepared", 4, 1, 0, 0, 0, null)), "2", ring);
+                new RingChange(List.of(new RingChange.Progress("n2", phase, 4, 1, 0, 0, 0, null)), "2", ring);
         Member second = new Member(
                 "n2",
                 zone,
                 100,
                 "",
-                "",
+                http,
                 liveness,
                 standing,
                 writable,
@@ -146,7 +169,23 @@ public final class ExaminedCluster {
 
     private Member member(String node, String standing) {
         return new Member(
-                node, "west", 100, "", "", "up", standing, areOthersWritable, 0, true, 8, 8, 0, 1, "0.5.0", "", 0);
+                node,
+                "west",
+                100,
+                "",
+                node + ":8470",
+                node.equals("n3") ? livenessOfN3 : "up",
+                standing,
+                areOthersWritable,
+                livenessOfN3.equals("up") ? 0 : lastHeardMillis,
+                true,
+                8,
+                8,
+                0,
+                1,
+                "0.5.0",
+                "",
+                0);
     }
 
     public NodeLoads loads() {
@@ -154,7 +193,7 @@ public final class ExaminedCluster {
         return new NodeLoads(List.of(
                 new NodeLoads.Load("n1", healthy),
                 new NodeLoads.Load("n2", reports ? load(clockAheadMillis) : null),
-                new NodeLoads.Load("n3", healthy)));
+                new NodeLoads.Load("n3", livenessOfN3.equals("down") ? null : healthy)));
     }
 
     private NodeLoads.Report load(long atMillis) {
@@ -185,7 +224,9 @@ public final class ExaminedCluster {
                                 Map.of("n2", absence),
                                 machine),
                 tally.recent(nowNanos),
-                cpuWaitShare);
+                cpuWaitShare,
+                new Restarts(uptimeSeconds, followsCrash, Map.of("n2", secondsSinceRestarts)),
+                failedBackup);
     }
 
     private Map<String, Vitals.PeerView> peersOf(String from) {
@@ -204,6 +245,7 @@ public final class ExaminedCluster {
         healthy.pausedShare = pausedShareOfOthers;
         healthy.machine = machineOfOthers;
         healthy.absence = absence;
+        healthy.secondsSinceRestarts = secondsSinceRestarts;
         SortedMap<String, NodeFacts> facts = new TreeMap<>(Map.of(
                 "n1",
                 healthy.facts(peersOf("n1"), measured.get("n1")),
@@ -211,6 +253,9 @@ public final class ExaminedCluster {
                 healthy.facts(peersOf("n3"), measured.get("n3"))));
         if (reports) {
             facts.put("n2", facts(peersOf("n2"), measured.get("n2")));
+        }
+        if (livenessOfN3.equals("down")) {
+            facts.remove("n3");
         }
         Top.Name key = new Top.Name("carts", null, "ann", "YW5u", null, null);
         Top top = new Top(

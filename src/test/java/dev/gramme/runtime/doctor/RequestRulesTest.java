@@ -61,9 +61,9 @@ class RequestRulesTest {
     }
 
     @Test
-    void known_causes_come_first() {
+    void a_stopped_member_is_a_possible_cause() {
         cluster.standingOfN3 = "leaving-for-restart";
         cluster.fail(20, Problem.of(ProblemKind.UNAVAILABLE, "w=3"));
-        assertThat(cluster.findings().getFirst().advice()).startsWith("Possible cause: n3 was stopped.");
+        assertThat(cluster.findings().getFirst().advice()).contains("Possible cause: n3 was stopped.");
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Diagnosis.Finding;
 import dev.gramme.api.cluster.EvictedMember;
+import dev.gramme.api.cluster.Explanation;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.runtime.beans.AntiEntropy;
@@ -12,6 +13,7 @@ import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +33,12 @@ class RulesTest {
         Finding found = findings.getLast();
         assertThat(found.rule()).isEqualTo(rule.id());
         assertThat(found.title() + found.advice()).contains(expected);
+        Explanation explanation = Objects.requireNonNull(found.explanation());
+        assertThat(explanation.check().isEmpty())
+                .as("possible causes come with a way to tell them apart")
+                .isEqualTo(explanation.possibleCauses().isEmpty());
+        assertThat(found.title() + explanation.observed() + explanation.cause())
+                .doesNotContainPattern("probably|perhaps|Possible");
     }
 
     /** Causes the problem of a rule, and returns words that its finding must have. */
@@ -45,7 +53,7 @@ class RulesTest {
             case MEMORY_PRESSURE -> {
                 cluster.resource = Vitals.Resource.HEAP;
                 cluster.machine = new Vitals.Machine(0.15, 0, 0);
-                yield "89 of 100 MiB stay in use. Raise `--memory`";
+                yield "89 of 100 MiB stay in use. Cause: The heap is too small";
             }
             case PACKET_LOSS -> {
                 cluster.machine = new Vitals.Machine(0, 0, 0.05);
@@ -89,6 +97,20 @@ class RulesTest {
             case SINGLE_COPIES -> {
                 cluster.replicas = 1;
                 yield "a single copy, although the ring has 3 members";
+            }
+            case RESTART_LOOP -> {
+                cluster.secondsSinceRestarts = List.of(1_200L, 1_160L, 1_120L);
+                cluster.uptimeSeconds = 1_120;
+                cluster.followsCrash = true;
+                yield "n2 has restarted 3 times in the last 20 min";
+            }
+            case SHARED_ADDRESS -> {
+                cluster.http = "n1:8470";
+                yield "n1, n2 advertise the same REST address";
+            }
+            case BACKUP_FAILED -> {
+                cluster.failedBackup = new LastBackup(600, 900);
+                yield "knows of a complete one";
             }
             case HOT_KEY -> {
                 cluster.keyWritesPerSecond = 9_000;
@@ -161,6 +183,7 @@ class RulesTest {
                     NOT_ACCEPTED,
                     DUPLICATE_ID,
                     DISK_ROLLED_BACK,
+                    EMPTY_DIRECTORY,
                     STRAY_WRITES,
                     LOG_STALLED,
                     MIXED_SETTINGS,
@@ -180,7 +203,7 @@ class RulesTest {
             case RESTARTING -> {
                 cluster.liveness = "down";
                 cluster.standing = "leaving-for-restart";
-                yield "n2 is restarting";
+                yield "n2 has announced a stop";
             }
             case REBUILDING -> {
                 cluster.partitionsLacking = 4;
@@ -249,7 +272,7 @@ class RulesTest {
 
     @Test
     void a_restart_that_never_ends_is_an_outage() {
-        cluster.liveness = "down";
+        cluster.silence();
         cluster.standing = "leaving-for-restart";
         cluster.lastHeardMillis = 301_000;
         assertThat(cluster.findings())

@@ -43,7 +43,7 @@ class SymptomsTest {
 
     @Test
     void the_links_to_a_dead_member_are_no_finding() {
-        set(TO_N2, new PeerView(0, 1, 0, 60, "refused", 0, 0, 20, 0));
+        set(TO_N2, new PeerView(0, 1, 0, 60, "Connection refused", 0, 0, 20, 0));
         cluster.silence();
         assertThat(titles()).containsExactly("n2 is down");
     }
@@ -63,10 +63,14 @@ class SymptomsTest {
     }
 
     @Test
-    void errors_and_restarts_of_a_member_are_one_finding() {
-        set(TO_N2, new PeerView(0.2, 0, 0, 0, null, 3, 0, 20, 0));
+    void errors_that_others_may_cause_do_not_make_a_member_degraded() {
         cluster.errors = 7;
-        assertThat(cluster.findings()).first().asString().contains("7 mishaps", "restarted 3 times");
+        assertThat(titles()).containsExactly("n2 stands out: it had 7 mishaps within 20 s");
+        cluster.pausedShare = 0.4;
+        assertThat(cluster.findings())
+                .singleElement()
+                .asString()
+                .contains("n2 is degraded: it was paused", "7 mishaps");
     }
 
     @Test
@@ -93,7 +97,7 @@ class SymptomsTest {
     @Test
     void a_member_that_only_answers_pings_is_named_unless_it_is_older() {
         cluster.reports = false;
-        assertThat(titles()).contains("n2 is degraded: it answers the pings of n1, but sends no report");
+        assertThat(titles()).contains("n2 stands out: it answers the pings of n1, but sends no report");
         cluster.version = "0.4.0";
         assertThat(cluster.findings()).map(Finding::level).containsOnly("info");
     }
@@ -115,7 +119,7 @@ class SymptomsTest {
         cluster.requests = new Vitals.Requests(548, 12, 0);
         assertThat(titles())
                 .containsExactly(
-                        "n3 is degraded: slow requests waited for it 100% of their time",
+                        "n3 stands out: slow requests waited for it 100% of their time",
                         "2% of the requests to n2 failed");
     }
 
@@ -159,7 +163,8 @@ class SymptomsTest {
     void a_killed_member_is_down_at_once() {
         set(TO_N2, new PeerView(0, 1, 0, 2, "can't connect: Connection refused", 0, 0, 20, 0));
         cluster.liveness = "down";
-        assertThat(cluster.findings()).singleElement().asString().contains("n2 is down", "out of memory");
+        cluster.reports = false;
+        assertThat(cluster.findings()).singleElement().asString().contains("n2 is down", "lack of memory");
     }
 
     @Test
@@ -192,7 +197,7 @@ class SymptomsTest {
         cluster.resource = Vitals.Resource.HEAP;
         cluster.machine = new Vitals.Machine(0.37, 0, 0);
         assertThat(cluster.findings().getLast().advice())
-                .contains("heap", "--memory")
+                .contains("Cause: Garbage collection", "--memory")
                 .doesNotContain("swapping");
     }
 

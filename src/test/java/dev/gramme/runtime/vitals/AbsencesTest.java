@@ -108,6 +108,15 @@ class AbsencesTest {
     }
 
     @Test
+    void a_failed_seal_proves_another_key_only_once_no_batch_passes() {
+        PeerStatus mixed = new PeerStatus(new HostAndPort("127.0.0.1", 1), true, 0, "", 0, 0, 5, 0, "", true);
+        see(1, new Sighting(mixed, 1, false, true, ""));
+        assertThat(absences.latest()).containsEntry("n2", new Absence("", Absences.SOME_SEALS_FAIL, true));
+        see(10, new Sighting(mixed, 1, false, true, ""));
+        assertThat(absences.latest()).containsEntry("n2", new Absence("", PeerStatus.WRONG_KEY, true));
+    }
+
+    @Test
     void a_stranger_neither_revives_a_stopped_member_nor_replaces_its_error() {
         see(10, UP);
         absences.stopped(N2, 1, "the disk failed");

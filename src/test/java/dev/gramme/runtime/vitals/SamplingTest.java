@@ -113,6 +113,15 @@ class SamplingTest {
     }
 
     @Test
+    void a_restart_is_remembered_for_half_an_hour() {
+        PeerHistory history = new PeerHistory();
+        history.sample(peer(true, 0, 1, 0), 1, 0, false, 0);
+        history.sample(peer(true, 0, 2, 0), 2, 0, false, SECOND);
+        assertThat(history.secondsSinceRestarts(1_801 * SECOND)).containsExactly(1_800L);
+        assertThat(history.secondsSinceRestarts(1_802 * SECOND)).isEmpty();
+    }
+
+    @Test
     void a_stall_dates_the_last_success_and_not_the_last_idle_moment() {
         Iterator<Sensors.Progress> readings = Stream.concat(
                         Stream.of(new Sensors.Progress(0, 0), new Sensors.Progress(0, 1)),

@@ -70,9 +70,14 @@ public class BackupControlResource {
     @Path("reports")
     public Uni<Reply> report(@Context RoutingContext http) {
         return requestRunner.run(MeasuredOperation.BACKUP, http, () -> {
+            BackupResource.refuseUnknown(http.queryParams(), List.of("overdueAfter", "failed"));
             int seconds = RequestOptionsParser.number(
-                    "overdueAfter", onlyParameter(http, "overdueAfter"), 1, Integer.MAX_VALUE);
-            return backups.completed(seconds).map(last -> Reply.json(200, last));
+                    "overdueAfter",
+                    Objects.requireNonNullElse(http.queryParams().get("overdueAfter"), ""),
+                    1,
+                    Integer.MAX_VALUE);
+            boolean hasFailed = RestoreResource.flag(http, "failed");
+            return backups.ended(!hasFailed, seconds).map(last -> Reply.json(200, last));
         });
     }
 

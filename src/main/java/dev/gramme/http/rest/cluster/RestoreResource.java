@@ -123,7 +123,7 @@ public class RestoreResource {
         return PurgeFence.of(Long.parseLong(text));
     }
 
-    private static boolean flag(RoutingContext http, String name) {
+    static boolean flag(RoutingContext http, String name) {
         String text = Objects.requireNonNullElse(http.queryParams().get(name), "false");
         if (!text.equals("true") && !text.equals("false")) {
             throw ProblemKind.BAD_PARAMETER.failed(name + " must be true or false");
