@@ -50,9 +50,11 @@ public final class DoctorCommand extends ClientCommand {
         if (bundle != null && Files.exists(bundle)) {
             throw new IOException(bundle + " already exists: choose another file for --bundle");
         }
+        EarlierEvents earlier = new EarlierEvents(restClient);
         try {
             Diagnosis diagnosis = diagnose();
             output.print(diagnosis, DiagnosisText.of(diagnosis));
+            System.err.print(earlier.besides(diagnosis));
             return diagnosis.needsAttention() ? ExitStatus.PROBLEM_FOUND : ExitStatus.OK;
         } finally {
             // A bug report needs the bundle most when even the diagnosis fails.

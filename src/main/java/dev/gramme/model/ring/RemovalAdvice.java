@@ -25,8 +25,8 @@ public final class RemovalAdvice {
     private RemovalAdvice() {}
 
     /**
-     * Returns what to append to a sentence about a member that is away: a full stop and a second sentence, or nothing if
-     * the member is not down.
+     * Returns what to append to a sentence about a member that is away: a full stop and a second sentence, or nothing
+     * if the member is not down.
      */
     public static String after(NodeId member, Topology topology, Predicate<NodeId> isDown) {
         if (!isDown.test(member)) {

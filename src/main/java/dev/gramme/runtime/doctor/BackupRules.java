@@ -11,7 +11,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The checks of {@code gramme doctor} for backups, which {@code gramme backup} reports to the members that it reaches. */
+/**
+ * The checks of {@code gramme doctor} for backups, which {@code gramme backup} reports to the members that it reaches.
+ */
 final class BackupRules {
     private static final String READ_OUTPUT = "Read the output of the job that runs `gramme backup`.";
 

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Collects the findings of one rule of {@code gramme doctor}. A finding states an observation in its title, lists the nodes
- * concerned, and explains it. It is added to the list that all rules share, with this rule's id and severity.
+ * Collects the findings of one rule of {@code gramme doctor}. A finding states an observation in its title, lists the
+ * nodes concerned, and explains it. It is added to the list that all rules share, with this rule's id and severity.
  */
 final class Findings {
     private static final int MAX_NAMES = 5;

@@ -10,8 +10,9 @@ import java.util.Locale;
 
 /**
  * The rules of {@code gramme doctor}, which diagnoses a cluster for its operator. Each rule looks at the status and the
- * members' reports ({@link Evidence}), and adds a <em>finding</em>, a title with an {@link Explanation}, for each problem that it sees.
- * The rules are in the order in which findings are shown: the worst first, and causes before their effects.
+ * members' reports ({@link Evidence}), and adds a <em>finding</em>, a title with an {@link Explanation}, for each
+ * problem that it sees. The rules are in the order in which findings are shown: the worst first, and causes before
+ * their effects.
  *
  * <p>A {@link ReportedProblems} rule checks nothing itself, but shows the problems that nodes have reported under its
  * id.

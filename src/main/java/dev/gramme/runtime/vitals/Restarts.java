@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What a node knows about its own start, and about those of its peers.
+ * The start of a node, and the restarts of its peers that it has witnessed.
  *
  * @param followsCrash whether it found its data directory without the mark of a clean shutdown
  * @param ofPeers by peer, how many seconds ago each restart of the last {@link #KEPT_SECONDS} was

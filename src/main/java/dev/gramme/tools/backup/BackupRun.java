@@ -366,8 +366,8 @@ public final class BackupRun {
     }
 
     /**
-     * Tells the members how a backup has ended, for their metrics, the alert about overdue backups and the doctor. It is enough
-     * if one of them hears of it.
+     * Tells the members how a backup has ended, for their metrics, the alert about overdue backups and the doctor. It
+     * is enough if one of them hears of it.
      */
     public void report(boolean isComplete, Duration overdueAfter) {
         // A member before 0.9 refuses the parameter, so it can't take a failure for a complete backup.

@@ -3,6 +3,8 @@ package dev.gramme.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.Json;
+import dev.gramme.api.cluster.ClusterHistory;
+import dev.gramme.api.cluster.ClusterHistory.Event;
 import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.Explanation;
 import dev.gramme.cli.ExitStatus;
@@ -71,6 +73,18 @@ class DoctorCommandTest {
                   What to do:      Restart it.
                   See docs/alerts.md#member-down
                 """);
+    }
+
+    @Test
+    void findings_that_have_ended_are_listed_for_an_hour() throws IOException {
+        List<Event> events = List.of(
+                new Event("a", "member-down", "critical", List.of("n3"), "n3 is down", 400, 520),
+                new Event("b", "hot-key", "warning", List.of(), "It is still hot", 900, 1_000));
+        Reply history = Reply.json(Json.pretty(new ClusterHistory(1_000, 10, List.of(), events, List.of())));
+
+        Terminal.Run run = doctorAt(asked -> asked.uri().endsWith("/history") ? history : finding("info", "A note"));
+
+        assertThat(run.err()).isEqualTo("\nEarlier in the last hour:\n  10 min 0 s ago, for 2 min 0 s: n3 is down\n");
     }
 
     @Test
