@@ -124,20 +124,6 @@ class DocumentationTest {
         assertThat(paragraphs).isNotEmpty().allMatch(paragraph -> code.contains(paragraph.replaceAll("\\s", "")));
     }
 
-    /** A second write without a context would give a new user siblings instead of the documented value. */
-    @Test
-    void the_demo_the_readme_and_the_quickstart_write_different_keys() {
-        Pattern write = Pattern.compile("-X PUT .*(/v1/kv/\\w+/\\w+)");
-        Stream<String> keys = Stream.of(
-                        sources.get("DemoScreen"),
-                        read(Path.of("README.md")),
-                        read(Path.of("docs/start/quickstart.md")))
-                .flatMap(text ->
-                        write.matcher(text).results().map(key -> key.group(1)).distinct());
-
-        assertThat(keys).hasSizeGreaterThanOrEqualTo(3).doesNotHaveDuplicates();
-    }
-
     @Test
     void links_within_the_repository_lead_somewhere() throws IOException {
         List<String> broken = new ArrayList<>();

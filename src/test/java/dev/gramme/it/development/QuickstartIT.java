@@ -51,7 +51,8 @@ class QuickstartIT {
             DocumentedExamples examples = new DocumentedExamples(directory, this::url);
 
             Process demo = startDemo(demoCommand(README) + " --data readme-" + round);
-            assertThat(examples.run(README)).isEqualTo(2);
+            assertThat(examples.run(README)).isEqualTo(4);
+            assertThat(examples.run(README)).as("repeated on the same cluster").isEqualTo(4);
             stop(demo, 5);
 
             demo = startDemo(demoCommand(QUICKSTART));
