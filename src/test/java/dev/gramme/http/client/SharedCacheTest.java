@@ -384,4 +384,18 @@ class SharedCacheTest {
 
         assertThat(puts).map(CompletableFuture::join).containsOnlyOnce(Optional.empty());
     }
+
+    @Test
+    void a_key_reaches_no_log_because_it_may_be_a_token() throws IOException {
+        try (Gateway gateway = new Gateway(server.url());
+                Gramme client = Gramme.builder(gateway.url())
+                        .timeout(Duration.ofMillis(200))
+                        .connect()) {
+            gateway.isDown = true;
+
+            assertThat(ClientWarnings.during(() -> call(instance(client, "", SOON), "open-sesame", 1)))
+                    .anyMatch(warning -> warning.contains("Caches are skipped"))
+                    .noneMatch(warning -> warning.contains("sesame"));
+        }
+    }
 }

@@ -10,6 +10,9 @@ import dev.gramme.client.Gramme;
 import dev.gramme.client.RequestFailedException;
 import io.opentelemetry.api.GlobalOpenTelemetry;
 import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanContext;
+import io.opentelemetry.api.trace.TraceFlags;
+import io.opentelemetry.api.trace.TraceState;
 import io.opentelemetry.context.Context;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.common.CompletableResultCode;
@@ -22,7 +25,10 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -85,12 +91,7 @@ class SpansTest {
             Span parent = GlobalOpenTelemetry.getTracer("test")
                     .spanBuilder("checkout")
                     .startSpan();
-            Context.root()
-                    .with(parent)
-                    .wrapSupplier(() -> bucket.async().get("k"))
-                    .get()
-                    .toCompletableFuture()
-                    .join();
+            inSpan(parent, () -> bucket.async().get("k")).toCompletableFuture().join();
             node.answering(Reply.of(403, ""));
             assertThatThrownBy(() -> bucket.read("k")).isInstanceOf(RequestFailedException.class);
 
@@ -116,7 +117,44 @@ class SpansTest {
     @Test
     void an_unsampled_call_has_no_header_that_would_keep_it_out_of_batches() {
         setUpOpenTelemetry(Sampler.alwaysOff());
+        Span parent =
+                GlobalOpenTelemetry.getTracer("test").spanBuilder("checkout").startSpan();
 
         assertThat(headerOfGet(Gramme.builder(node.url()))).isNull();
+        assertThat(inSpan(parent, () -> headerOfGet(Gramme.builder(node.url()))))
+                .isNull();
+    }
+
+    @Test
+    void without_an_sdk_only_a_sampled_parent_is_passed_on() {
+        String trace = "1".repeat(32);
+        List<String> headers = Stream.of(TraceFlags.getSampled(), TraceFlags.getDefault())
+                .map(flags -> Span.wrap(SpanContext.create(trace, "2".repeat(16), flags, TraceState.getDefault())))
+                .map(parent -> inSpan(parent, () -> headerOfGet(Gramme.builder(node.url()))))
+                .toList();
+
+        assertThat(headers).containsExactly("00-" + trace + "-2222222222222222-01", null);
+    }
+
+    @Test
+    void a_callback_runs_in_the_span_of_its_caller() {
+        setUpOpenTelemetry(Sampler.alwaysOn());
+        Span parent =
+                GlobalOpenTelemetry.getTracer("test").spanBuilder("checkout").startSpan();
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        node.answering(asked -> reply.join());
+        try (Gramme gramme = Gramme.connect(node.url())) {
+            var current = inSpan(
+                            parent,
+                            () -> gramme.bucket("b", String.class).async().get("k"))
+                    .thenApply(value -> Span.current());
+            reply.complete(Reply.of(200, "v"));
+
+            assertThat(current.toCompletableFuture().join()).isSameAs(parent);
+        }
+    }
+
+    private static <T> T inSpan(Span span, Supplier<T> work) {
+        return Context.root().with(span).wrapSupplier(work).get();
     }
 }

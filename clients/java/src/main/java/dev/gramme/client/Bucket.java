@@ -64,6 +64,15 @@ public class Bucket<T> {
         return new Bucket<>(calls, tasks.through(view().withSortableTimes()));
     }
 
+    /**
+     * Returns a view for Gramme's session store and caches, whose keys may be secrets. Its gets, puts, updates, patches
+     * and deletes of one key leave that key out of their {@link GrammeException}s. They also keep it out of the URL,
+     * which proxies log, unless the value is large.
+     */
+    public Bucket<T> withSecretKeys() {
+        return new Bucket<>(calls, tasks.through(view().withSecretKeys()));
+    }
+
     /** Returns a view of the records of a key. Its methods take sort keys. */
     public Bucket<T> records(String key) {
         return new Bucket<>(calls, tasks.through(view().records(key)));

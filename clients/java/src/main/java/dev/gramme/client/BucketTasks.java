@@ -114,9 +114,7 @@ final class BucketTasks<T> {
     Task<Boolean> putIfAbsent(String key, T value) {
         return task("putIfAbsent", call -> {
             Operation put = view.put(key, value).with("ifNoneMatch", "*");
-            return requireStrong(call, key)
-                    .thenCompose(strong -> runIf(call, put))
-                    .thenApply(Optional::isPresent);
+            return requireStrong(call).thenCompose(strong -> runIf(call, put)).thenApply(Optional::isPresent);
         });
     }
 
@@ -128,15 +126,15 @@ final class BucketTasks<T> {
     CompletableFuture<Optional<Lease>> lease(Call call, String key, Operation put, Duration duration) {
         Operation create = put.with("ifNoneMatch", "*");
         Leases.Terms terms = new Leases.Terms(view.name(), put.path(), duration);
-        return requireStrong(call, key)
-                .thenCompose(strong -> leases.acquire(call, terms, sender -> runIf(sender, create)));
+        return requireStrong(call).thenCompose(strong -> leases.acquire(call, terms, sender -> runIf(sender, create)));
     }
 
-    CompletableFuture<Void> requireStrong(Call call, String key) {
+    CompletableFuture<Void> requireStrong(Call call) {
         return properties.isStrong(call, view.name()).thenAccept(isStrong -> {
             if (!isStrong) {
-                throw new IllegalStateException("the bucket " + view.name()
-                        + " is not strong, so several clients could create " + key + ". Set its consistency to strong");
+                throw new IllegalStateException(
+                        "the bucket " + view.name()
+                                + " is not strong, so several clients could create the same key. Set its consistency to strong");
             }
         });
     }

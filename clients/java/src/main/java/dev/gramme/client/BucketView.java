@@ -15,29 +15,35 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ttlSeconds 0 if the view sets none
  * @param parent the key whose records these are; null for the bucket itself
+ * @param hasSecretKeys see {@link Bucket#withSecretKeys}
  */
 record BucketView<T>(
         Codec<T> codec,
         long ttlSeconds,
         Map<String, String> metadata,
-        @Nullable String parent) {
+        @Nullable String parent,
+        boolean hasSecretKeys) {
     BucketView<T> mergingWith(BinaryOperator<T> function) {
-        return new BucketView<>(codec.mergingWith(function), ttlSeconds, metadata, parent);
+        return new BucketView<>(codec.mergingWith(function), ttlSeconds, metadata, parent, hasSecretKeys);
     }
 
     BucketView<T> withSortableTimes() {
-        return new BucketView<>(codec.withSortableTimes(), ttlSeconds, metadata, parent);
+        return new BucketView<>(codec.withSortableTimes(), ttlSeconds, metadata, parent, hasSecretKeys);
+    }
+
+    BucketView<T> withSecretKeys() {
+        return new BucketView<>(codec, ttlSeconds, metadata, parent, true);
     }
 
     BucketView<T> unchecked() {
-        return new BucketView<>(codec.unchecked(), ttlSeconds, metadata, parent);
+        return new BucketView<>(codec.unchecked(), ttlSeconds, metadata, parent, hasSecretKeys);
     }
 
     BucketView<T> expiringAfter(Duration time) {
         if (time.isNegative() || time.isZero()) {
             throw new IllegalArgumentException("a time to live must be positive, not " + time);
         }
-        return new BucketView<>(codec, secondsRoundedUp(time), metadata, parent);
+        return new BucketView<>(codec, secondsRoundedUp(time), metadata, parent, hasSecretKeys);
     }
 
     static long secondsRoundedUp(Duration time) {
@@ -62,11 +68,11 @@ record BucketView<T>(
             }
             all.put(name.toLowerCase(Locale.ROOT), value);
         });
-        return new BucketView<>(codec, ttlSeconds, all, parent);
+        return new BucketView<>(codec, ttlSeconds, all, parent, hasSecretKeys);
     }
 
     BucketView<T> records(String key) {
-        return new BucketView<>(codec, ttlSeconds, metadata, key);
+        return new BucketView<>(codec, ttlSeconds, metadata, key, hasSecretKeys);
     }
 
     String name() {
@@ -78,7 +84,7 @@ record BucketView<T>(
         if (parent != null) {
             fields.put("key", parent);
         }
-        Operation operation = new Operation(path(key), fields.put(parent == null ? "key" : "sort", key));
+        Operation operation = new Operation(path(key), fields.put(parent == null ? "key" : "sort", key), hasSecretKeys);
         // With the bucket's own setting, a node might pick one of the siblings.
         return kind.equals("get")
                 ? operation.with("resolve", "siblings")

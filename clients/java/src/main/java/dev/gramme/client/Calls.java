@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -67,7 +68,10 @@ final class Calls {
     /** Starts a task. Cancelling the result aborts it. */
     <R> CompletableFuture<R> start(Task<R> task) {
         CallListener.Observation observation = observe(task);
-        Call call = new Call(loop, steps.ofNewCall(), false, authorization, observation.headers(), observation);
+        // A task without a name waits for changes, and would add all of them to the subscriber's trace.
+        boolean continuesTrace = tracing != Tracing.NONE && !task.name().isEmpty();
+        Executor executor = continuesTrace ? Tracing.inCurrentContext(steps.ofNewCall()) : steps.ofNewCall();
+        Call call = new Call(loop, executor, false, authorization, observation.headers(), observation);
         CompletableFuture<R> result = run(task, call, observation);
         result.whenComplete((value, failure) -> call.abort("cancelled"));
         return result;

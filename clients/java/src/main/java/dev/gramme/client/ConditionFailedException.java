@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** The condition of a write does not hold. Nothing was written, and nothing will be. */
@@ -30,7 +31,7 @@ public final class ConditionFailedException extends GrammeException {
         this.failures = failures.toArray(Failure[]::new);
     }
 
-    static ConditionFailedException of(String url, Answer refusal) {
+    static ConditionFailedException of(String url, Answer refusal, UnaryOperator<String> redact) {
         List<Failure> failures = new ArrayList<>();
         JsonNode operations = refusal.fields().path("problem").path("operations");
         for (int i = 0; i < operations.size(); i++) {
@@ -49,7 +50,7 @@ public final class ConditionFailedException extends GrammeException {
                 : refusal.problem("title")
                         + ':'
                         + failures.stream().map(each -> "\n  " + each).collect(Collectors.joining());
-        return new ConditionFailedException(url + ": " + reason, refusal.problem("type"), failures);
+        return new ConditionFailedException(redact.apply(url + ": " + reason), refusal.problem("type"), failures);
     }
 
     /** Returns each operation that has refused a transaction; empty for a single write. */

@@ -106,7 +106,7 @@ public class Gramme implements AutoCloseable {
 
     private <T> BucketTasks<T> tasks(String bucket, Type type) {
         Codec<T> codec = new Codec<>(bucket, serialization, true, type, null);
-        return new BucketTasks<>(leases, requests, buckets, new BucketView<>(codec, 0, Map.of(), null));
+        return new BucketTasks<>(leases, requests, buckets, new BucketView<>(codec, 0, Map.of(), null, false));
     }
 
     /** Returns the locks that are kept in a strong bucket. */

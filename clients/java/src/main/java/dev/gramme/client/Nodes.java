@@ -23,6 +23,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
@@ -34,6 +35,10 @@ import javax.net.ssl.SSLHandshakeException;
 public final class Nodes {
     /** How long a node that did not answer is asked last. */
     private static final long SHUNNED_NANOS = 5_000_000_000L;
+
+    /** How a port with TLS ends a plain request. It resets the connection if it has not read the whole body. */
+    private static final Pattern HUNG_UP = Pattern.compile(
+            ResponseParser.NO_RESPONSE + "|header parser received no bytes|Connection reset|Broken pipe");
 
     private static final String USER = "(?<=//)[^/]*@";
     /** A comma, unless it is part of a password. */
@@ -249,9 +254,7 @@ public final class Nodes {
         if (failure instanceof SSLException) {
             return failure + ". Check that the node uses TLS, and that the client has its CA";
         }
-        boolean isClosed = ResponseParser.NO_RESPONSE.equals(failure.getMessage())
-                || failure.toString().contains("header parser received no bytes");
-        if (url.startsWith("http:") && isClosed) {
+        if (url.startsWith("http:") && HUNG_UP.matcher(failure.toString()).find()) {
             return ResponseParser.NO_RESPONSE + ". If the node uses TLS, write https://";
         }
         return failure instanceof TimeoutException ? "no complete response in time" : failure.toString();

@@ -7,8 +7,10 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.Context;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +27,26 @@ final class OpenTelemetrySpans implements CallListener {
         return new OpenTelemetrySpans(setsItselfUp ? () -> true : setupTest());
     }
 
+    /** Returns an executor whose tasks run with this thread's current span. */
+    static Executor inCurrentContext(Executor executor) {
+        return Span.current().getSpanContext().isValid() ? Context.current().wrap(executor) : executor;
+    }
+
+    /** The API has {@code isSet} since 1.57. With an older one, a direct call would fail a native build. */
     private static BooleanSupplier setupTest() {
         try {
-            var unused = GlobalOpenTelemetry.isSet();
-            return GlobalOpenTelemetry::isSet;
-        } catch (NoSuchMethodError olderApi) {
+            Method isSet = GlobalOpenTelemetry.class.getMethod("isSet");
+            return () -> returnsTrue(isSet);
+        } catch (NoSuchMethodException olderApi) {
             return OpenTelemetrySpans::isSetInOlderApi;
+        }
+    }
+
+    private static boolean returnsTrue(Method method) {
+        try {
+            return (Boolean) method.invoke(null);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -60,13 +76,15 @@ final class OpenTelemetrySpans implements CallListener {
         if (!bucket.isEmpty()) {
             span.setAttribute("db.collection.name", bucket);
         }
-        // A header of its own would keep a call that nobody records out of shared batches.
-        return new Traced(span, headersOf(span.getSpanContext().isSampled() ? span : parent));
+        return new Traced(span, headersOf(span));
     }
 
-    /** Nodes read only W3C's headers, whichever propagators the application uses. */
+    /**
+     * Nodes read only W3C's headers, whichever propagators the application uses. An unsampled call gets none, because
+     * only calls with equal headers share a batch.
+     */
     private static Map<String, String> headersOf(Span span) {
-        if (!span.getSpanContext().isValid()) {
+        if (!span.getSpanContext().isSampled()) {
             return Map.of();
         }
         Map<String, String> headers = new HashMap<>();

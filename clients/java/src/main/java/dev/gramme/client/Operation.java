@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A get, put, patch or delete of one value. It is built as the JSON that a batch or a transaction takes, and
@@ -33,8 +34,12 @@ final class Operation {
     /** Proxies limit the request line and each header, often to 8 KiB. */
     private static final int MAX_LINE_BYTES = 2_048;
 
+    /** A shorter key is no secret, and may occur in a message by chance. */
+    private static final int MIN_SECRET_CHARACTERS = 8;
+
     private final String path;
     private final ObjectNode fields;
+    private final boolean hasSecretKey;
     private final String attempt;
     private int valueBytes;
 
@@ -42,13 +47,14 @@ final class Operation {
      * @param path the value's path in the REST API
      * @param fields the operation as a batch takes it, still without a value; a write has its idempotency key there
      */
-    Operation(String path, ObjectNode fields) {
-        this(path, fields, "", 0);
+    Operation(String path, ObjectNode fields, boolean hasSecretKey) {
+        this(path, fields, hasSecretKey, "", 0);
     }
 
-    private Operation(String path, ObjectNode fields, String attempt, int valueBytes) {
+    private Operation(String path, ObjectNode fields, boolean hasSecretKey, String attempt, int valueBytes) {
         this.path = path;
         this.fields = fields;
+        this.hasSecretKey = hasSecretKey;
         this.attempt = attempt;
         this.valueBytes = valueBytes;
     }
@@ -64,6 +70,17 @@ final class Operation {
     /** Returns the {@link WriteDates} of this copy; empty if it has none. */
     String attempt() {
         return attempt;
+    }
+
+    /** Returns an error message without the key, if that is a secret. Nodes quote it after the bucket and a slash. */
+    String redact(String message) {
+        if (!hasSecretKey) {
+            return message;
+        }
+        String key = fields.path("key").asText();
+        String bucket = fields.path("bucket").asText();
+        return (key.length() < MIN_SECRET_CHARACTERS ? message : message.replace(key, "***"))
+                .replaceAll("(?<=" + Pattern.quote(bucket) + "/)[^\\s:]+", "***");
     }
 
     boolean isPut() {
@@ -97,12 +114,12 @@ final class Operation {
 
     /** Returns a copy with the {@link WriteDates} of one attempt, or this operation if there are none. */
     Operation dated(String attempt) {
-        return attempt.isEmpty() ? this : new Operation(path, fields, attempt, valueBytes);
+        return attempt.isEmpty() ? this : new Operation(path, fields, hasSecretKey, attempt, valueBytes);
     }
 
     /** Returns a copy without a field. A hedge of this operation may still be waiting for its batch. */
     Operation without(String field) {
-        return new Operation(path, fields.deepCopy().without(field), attempt, valueBytes);
+        return new Operation(path, fields.deepCopy().without(field), hasSecretKey, attempt, valueBytes);
     }
 
     /** Asks for the patched document, which a batch can't return. */
@@ -133,11 +150,13 @@ final class Operation {
      * beyond the limit of a proxy that lets the value itself pass.
      */
     boolean prefersOwnRequest() {
-        return !isWrite()
-                || returnsValue()
-                || (size() > SharedBatches.MAX_BYTES
-                        ? fitsHeaders() && Answer.bytes(fields).length <= MAX_VALUE_BYTES
-                        : isPlainPut());
+        if (returnsValue()) {
+            return true;
+        }
+        if (isWrite() && size() > SharedBatches.MAX_BYTES) {
+            return fitsHeaders() && Answer.bytes(fields).length <= MAX_VALUE_BYTES;
+        }
+        return !hasSecretKey && (!isWrite() || isPlainPut());
     }
 
     /** Whether this is a put with nothing that a proxy might drop, normalise or refuse outside a body. */

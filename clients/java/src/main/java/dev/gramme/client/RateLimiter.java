@@ -79,8 +79,7 @@ public class RateLimiter {
             String subject = bucket.view().name() + '/' + counter + " (limit " + limit + ')';
             return rounds.join(call, detached, subject, permits, (sender, wanted) -> {
                 long endNanos = System.nanoTime() + requests.timeoutNanos();
-                return bucket.requireStrong(sender, counter)
-                        .thenCompose(strong -> decide(sender, counter, wanted, endNanos));
+                return bucket.requireStrong(sender).thenCompose(strong -> decide(sender, counter, wanted, endNanos));
             });
         });
     }

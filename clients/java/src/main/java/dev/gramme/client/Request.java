@@ -42,6 +42,11 @@ record Request(String method, String path, Map<String, String> headers, byte[] b
         return new Request(method, path, all, body);
     }
 
+    /** A listing's cursor contains the last key of the page before, which may be a secret. */
+    static String withoutCursor(String message) {
+        return message.replaceAll("(?<=[?&]cursor=)[^&:\\s]+", "***");
+    }
+
     /** Encodes a path segment or a parameter. */
     static String encode(String text) {
         if (needsNoEscape(text)) {

@@ -160,7 +160,7 @@ final class Requests {
         Retries.Sender sender =
                 (open, node, dates, headers, patience) -> router.send(node, request, headers, patience, List::of);
         return retry(call, Routing.of(request, copies, remembersRefusals), 1, sender)
-                .thenApply(parts -> parts.get(0).result(request.path(), remembersRefusals));
+                .thenApply(parts -> parts.get(0).result(request, remembersRefusals));
     }
 
     /**
@@ -178,10 +178,10 @@ final class Requests {
         return retry(call, routing, 1, sender).thenCompose(parts -> {
             Retries.Part only = parts.get(0);
             return only.outcome(true) == only.outcome(false)
-                    ? completedFuture(only.result(operation.path(), false))
+                    ? completedFuture(only.result(operation, false))
                     : isStrong.get()
                             .exceptionally(unknown -> false)
-                            .thenApply(strong -> only.result(operation.path(), strong));
+                            .thenApply(strong -> only.result(operation, strong));
         });
     }
 
@@ -209,7 +209,7 @@ final class Requests {
         return runAtOwners(call, batch).thenCompose(parts -> {
             try {
                 for (int i = 0; i < parts.size(); i++) {
-                    answers.add(parts.get(i).result(batch.get(i).path(), false));
+                    answers.add(parts.get(i).result(batch.get(i), false));
                 }
             } catch (RequestFailedException e) {
                 boolean isPartlyDone = !answers.isEmpty()

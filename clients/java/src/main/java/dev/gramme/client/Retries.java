@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -85,16 +86,28 @@ final class Retries {
         }
 
         /** Returns a success, siblings or a missing key, or throws. */
-        Answer result(String path, boolean remembersRefusals) {
+        Answer result(Operation operation, boolean remembersRefusals) {
+            return result(operation.path(), operation::redact, remembersRefusals);
+        }
+
+        Answer result(Request request, boolean remembersRefusals) {
+            return result(request.path(), Request::withoutCursor, remembersRefusals);
+        }
+
+        private Answer result(String path, UnaryOperator<String> redact, boolean remembersRefusals) {
             return switch (outcome(remembersRefusals)) {
                 case DONE -> last;
-                case CONDITION_FAILED -> throw ConditionFailedException.of(last.node() + path, last);
+                case CONDITION_FAILED -> throw ConditionFailedException.of(last.node() + path, last, redact);
                 case FAILED ->
                     throw new RequestFailedException(
-                            message(path), last, !isMisconfigured && Attempts.isWorthRetrying(last.status()));
+                            redact.apply(message(path)),
+                            last,
+                            !isMisconfigured && Attempts.isWorthRetrying(last.status()));
                 case UNKNOWN ->
                     throw new OutcomeUnknownException(
-                            "the write may still take effect: " + message(path), last.problem("type"), last.cause());
+                            "the write may still take effect: " + redact.apply(message(path)),
+                            last.problem("type"),
+                            last.cause());
             };
         }
 

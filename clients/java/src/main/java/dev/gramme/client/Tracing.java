@@ -1,5 +1,6 @@
 package dev.gramme.client;
 
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out whether the application has OpenTelemetry, without loading anything that needs it. */
@@ -20,6 +21,11 @@ final class Tracing {
                             || Boolean.parseBoolean(System.getenv("OTEL_JAVA_GLOBAL_AUTOCONFIGURE_ENABLED")));
         }
         return NONE;
+    }
+
+    /** Returns an executor whose tasks run with this thread's current span, if there is one. */
+    static Executor inCurrentContext(Executor executor) {
+        return HAS_API ? OpenTelemetrySpans.inCurrentContext(executor) : executor;
     }
 
     private static boolean exists(String name, @Nullable ClassLoader loader) {

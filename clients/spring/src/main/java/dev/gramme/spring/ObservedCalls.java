@@ -2,6 +2,7 @@ package dev.gramme.spring;
 
 import dev.gramme.client.CallListener;
 import dev.gramme.client.ConditionFailedException;
+import io.micrometer.common.KeyValues;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;
 import io.micrometer.observation.transport.SenderContext;
@@ -43,6 +44,11 @@ final class ObservedCalls implements CallListener {
                 .contextualName((operation + ' ' + bucket).strip())
                 .lowCardinalityKeyValue("operation", operation)
                 .lowCardinalityKeyValue("bucket", bucket)
+                // Only spans get these, so the tags of the observation's timer stay as they are.
+                .highCardinalityKeyValue("db.system.name", "gramme")
+                .highCardinalityKeyValue("db.operation.name", operation)
+                .highCardinalityKeyValues(
+                        bucket.isEmpty() ? KeyValues.empty() : KeyValues.of("db.collection.name", bucket))
                 .start();
         return new Observation() {
             /** A header of its own would keep a call that nobody records out of shared batches. */

@@ -186,6 +186,7 @@ class StarterTest {
                 seen.add(call.getContextualName()
                         + ' '
                         + call.getLowCardinalityKeyValue("outcome").getValue());
+                call.getHighCardinalityKeyValues().forEach(each -> seen.add(each.getKey() + '=' + each.getValue()));
             }
         });
         application
@@ -195,7 +196,9 @@ class StarterTest {
                         .get("none"));
         ObservedCalls calls = new ObservedCalls(registry, (operation, bucket) -> failure -> {});
 
-        assertThat(seen).containsExactly("get lines ok");
+        assertThat(seen)
+                .containsExactly(
+                        "get lines ok", "db.collection.name=lines", "db.operation.name=get", "db.system.name=gramme");
         assertThat(calls.started("get", "b").headers()).containsEntry("traceparent", "01");
         assertThat(calls.started("put", "b").headers()).isEmpty();
     }

@@ -81,7 +81,8 @@ public final class SharedCache {
             Function<Class<?>, List<Field>> secretFields) {
         this.name = settings.name();
         this.keys = new CacheKeys(name);
-        AsyncBucket<String> bucket = gramme.async().bucket(settings.bucket(), String.class);
+        AsyncBucket<String> bucket =
+                gramme.bucket(settings.bucket(), String.class).withSecretKeys().async();
         this.entries = new Entries(bucket.expiringAfter(settings.timeToLive()), keys.prefix(), outage, this::warnOnce);
         this.results = new Results(settings.type(), entries, classes, secretFields, this::warnOnce);
         this.lookups = new Lookups(settings.timeToLive());

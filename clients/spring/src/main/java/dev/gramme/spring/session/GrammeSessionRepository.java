@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,7 @@ public class GrammeSessionRepository implements FindByIndexNameSessionRepository
     public GrammeSessionRepository(
             Gramme gramme, String bucket, Duration maxInactive, SessionIdGenerator ids, AttributeCodec codec) {
         gramme.declare(bucket, Map.of("consistency", "strong", "indexes", Map.of(INDEX, List.of(PRINCIPAL))));
-        this.bucket = gramme.bucket(bucket, String.class);
+        this.bucket = gramme.bucket(bucket, String.class).withSecretKeys();
         this.maxInactive = maxInactive;
         this.ids = ids;
         this.documents = new SessionDocuments(codec);
@@ -100,7 +101,7 @@ public class GrammeSessionRepository implements FindByIndexNameSessionRepository
         } else {
             update(session, saved, changes);
             if (saved.keptUntil().isBefore(neededUntil)) {
-                expiring(session).renew(saved.id());
+                renew(session);
             } else {
                 keptUntil = saved.keptUntil();
             }
@@ -115,6 +116,20 @@ public class GrammeSessionRepository implements FindByIndexNameSessionRepository
                 .patch(
                         session.getId(),
                         content.stream().reduce(times, Change::and).onlyIf(CREATED, "exists", false));
+    }
+
+    /** {@link Bucket#renew} needs the id in the URL, so this writes the document back instead. */
+    private void renew(GrammeSession session) {
+        try {
+            expiring(session).update(session.getId(), "{}", json -> {
+                if (!SessionDocuments.hasInterval(json, session.getMaxInactiveInterval())) {
+                    throw new CancellationException("another request has ended the session, or changed its timeout");
+                }
+                return json;
+            });
+        } catch (CancellationException overtaken) {
+            // Writing would bring the session back, or undo the expiry that the other request has set.
+        }
     }
 
     /** A slow request must not take back the time of a later one's access. */

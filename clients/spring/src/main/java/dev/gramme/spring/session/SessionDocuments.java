@@ -98,6 +98,10 @@ final class SessionDocuments {
                 .toList();
     }
 
+    static boolean hasInterval(String json, Duration maxInactive) {
+        return JsonMapper.shared().readTree(json).at(MAX_INACTIVE).asString("").equals(maxInactive.toString());
+    }
+
     static @Nullable String principal(Session session) {
         return new PrincipalNameIndexResolver<>().resolveIndexValueFor(session);
     }
