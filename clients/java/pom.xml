@@ -31,13 +31,25 @@
 
   <build>
     <plugins>
+      <!-- module-info.java has its own folder, because the server's build compiles src/main/java too, and is no module. -->
       <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>3.6.1</version>
+        <executions>
+          <execution>
+            <goals><goal>add-source</goal></goals>
+            <configuration><sources><source>src/module/java</source></sources></configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
-          <archive><manifestEntries><Automatic-Module-Name>dev.gramme.client</Automatic-Module-Name></manifestEntries></archive>
+          <sourcepath>src/main/java</sourcepath>
+          <excludePackageNames>*.json:*.routing:*.transport</excludePackageNames>
         </configuration>
       </plugin>
-      <plugin><artifactId>maven-javadoc-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

@@ -93,6 +93,7 @@ final class ArchitectureRules {
         rules.add(usesOnly("tls", List.of()));
         rules.add(usesOnly("rate", List.of()));
         rules.add(usesOnly("client", List.of()));
+        List.of("json", "routing", "transport").forEach(name -> rules.add(hasNoDependency("client." + name, "client")));
         rules.add(usesOnly("api", List.of("model.json")));
         OUTER.forEach(name -> rules.add(meetsOuterPackagesOnlyInRuntime(name)));
         rules.add(hasNoDependency("storage..", "runtime.."));

@@ -1,8 +1,10 @@
 package dev.gramme.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.cli.Terminal;
+import dev.gramme.client.Gramme;
 import io.quarkus.tls.runtime.TrustAllOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -88,6 +90,15 @@ class ClientTlsTest {
         int plain = listen(new HttpServerOptions());
 
         assertFails(ask("http://localhost:" + tls), "write https://");
+        assertThat(Terminal.run("put", "b", "k", "v".repeat(900_000), "--url", "http://localhost:" + tls)
+                        .err())
+                .contains("write https://");
+        try (Gramme gramme = Gramme.builder("http://localhost:" + tls)
+                .timeout(Duration.ofSeconds(2))
+                .connect()) {
+            assertThatThrownBy(() -> gramme.bucket("b", String.class).put("k", "v".repeat(900_000)))
+                    .hasMessageContaining("write https://");
+        }
         assertFails(ask("https://localhost:" + plain, "--ca", file(OURS)), "does not use TLS", "http://");
     }
 

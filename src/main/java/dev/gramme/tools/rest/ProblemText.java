@@ -3,6 +3,7 @@ package dev.gramme.tools.rest;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.client.Attempts;
 import dev.gramme.client.Nodes;
+import dev.gramme.client.transport.NetworkErrors;
 import dev.gramme.model.text.Printable;
 import dev.gramme.tls.ClientTls;
 import java.io.IOException;
@@ -20,9 +21,6 @@ public final class ProblemText {
     private static final int UNAUTHORIZED = 401;
     private static final String NAME_KEY = "Pass the file with your access key's secret as --key FILE, or set the"
             + " variable GRAMME_KEY. An operator can create a key with: gramme key add";
-
-    /** Java's message when a node ends a connection without an answer, as it does if it expects TLS. */
-    private static final String NO_HTTP = "header parser received no bytes";
 
     private ProblemText() {}
 
@@ -56,7 +54,7 @@ public final class ProblemText {
             return Nodes.describe(url, e);
         }
         String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
-        return url.startsWith("http:") && message.contains(NO_HTTP)
+        return NetworkErrors.mayNeedTls(url, e)
                 ? "no HTTP answer. If the node uses TLS, write https:// in --url"
                 : message;
     }

@@ -10,14 +10,17 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.client.Gramme;
+import dev.gramme.client.transport.HostAddresses;
 import dev.gramme.testing.network.NetworkCases;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -140,5 +143,17 @@ class NetworkTest {
                 .until(() -> Thread.getAllStackTraces().keySet().stream()
                         .noneMatch(thread ->
                                 !others.contains(thread) && thread.getName().startsWith("gramme-client")));
+    }
+
+    @Test
+    void an_address_is_gone_only_after_lookups_have_lacked_it_for_ten_seconds() throws IOException {
+        HostAddresses addresses = new HostAddresses(NetworkCases.NAME, () -> {});
+        List<Boolean> isGone = new ArrayList<>();
+        for (int lastByte : List.of(1, 2, 1, 2, 2, 2)) {
+            addresses.record(List.of(InetAddress.getByName("127.0.0." + lastByte)), isGone.size() * 5_000_000_000L);
+            isGone.add(addresses.isGone(InetAddress.getByName("127.0.0.1")));
+        }
+
+        assertThat(isGone).containsExactly(false, false, false, false, false, true);
     }
 }

@@ -69,6 +69,7 @@ class ClientsIT {
     @ParameterizedTest
     @CsvSource({
         "'', META-INF/LICENSE",
+        "'', module-info.class",
         "-sources, dev/gramme/client/Gramme.java",
         "-javadoc, dev/gramme/client/Gramme.html"
     })

@@ -1,5 +1,6 @@
 package dev.gramme.client;
 
+import dev.gramme.client.transport.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -14,7 +15,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class Attempts {
     /** Stands for the status of a request that was sent and got no response. */
-    public static final int LOST = 599;
+    public static final int LOST = Answer.LOST;
 
     /** A key in a strong bucket remembers all requests for 15 s. The rest is for delays and clock skew. */
     private static final long MAX_WRITE_NANOS = 10_000_000_000L;

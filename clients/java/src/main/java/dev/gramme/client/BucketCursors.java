@@ -3,6 +3,8 @@ package dev.gramme.client;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Siblings;
 import dev.gramme.client.values.Times;
 import dev.gramme.client.values.Zones;
 import java.time.OffsetDateTime;

@@ -4,6 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.client.routing.Router;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Request;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -147,7 +150,8 @@ final class BucketProperties {
     /** Returns the new properties once each node that answers has them, or has had two seconds for that. */
     private CompletableFuture<JsonNode> set(Call call, String bucket, JsonNode wanted) {
         return put(call, bucket, wanted)
-                .thenCompose(set -> router.all(call)
+                .thenCompose(set -> call.await(router.checkAll(), () -> false)
+                        .thenApply(any -> router.order())
                         .thenCompose(nodes -> CompletableFuture.allOf(nodes.stream()
                                 .map(node -> awaitNode(call, node, bucket, seen -> agree(wanted, set, seen), 1))
                                 .toArray(CompletableFuture<?>[]::new)))

@@ -3,6 +3,10 @@ package dev.gramme.client;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Operation;
+import dev.gramme.client.transport.Request;
+import dev.gramme.client.transport.Siblings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,9 @@
 package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Operation;
+import dev.gramme.client.transport.Request;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.gramme.client;
 
+import dev.gramme.client.transport.EventLoop;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,8 @@
 package dev.gramme.client;
 
+import dev.gramme.client.transport.EventLoop;
+import dev.gramme.client.transport.HttpTransport;
+import dev.gramme.client.transport.Steps;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * application's functions see its thread-local state, and exceptions have its stack. Thread-safe.
  */
 final class Calls {
-    static final String CLOSED = "the client is closed";
+    static final String CLOSED = HttpTransport.CLOSED;
     private static final String INTERRUPTED = "interrupted";
 
     private static final List<String> EVENT_LOOPS = List.of(

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.gramme.client.transport.Answer;
 import dev.gramme.client.values.Times;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.client.transport.Answer;
 import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.gramme.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Operation;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,5 +1,10 @@
 package dev.gramme.client;
 
+import dev.gramme.client.json.JsonText;
+import dev.gramme.client.json.Mapping;
+import dev.gramme.client.json.Rewrite;
+import dev.gramme.client.transport.Operation;
+import dev.gramme.client.transport.Siblings;
 import java.io.UncheckedIOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;

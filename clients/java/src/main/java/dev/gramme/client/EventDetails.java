@@ -1,6 +1,8 @@
 package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Siblings;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
 import java.lang.ref.WeakReference;

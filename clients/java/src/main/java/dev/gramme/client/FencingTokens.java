@@ -2,6 +2,7 @@ package dev.gramme.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.gramme.client.transport.Answer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

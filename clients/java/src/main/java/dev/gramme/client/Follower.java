@@ -3,6 +3,8 @@ package dev.gramme.client;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Request;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;

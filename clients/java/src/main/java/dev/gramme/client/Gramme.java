@@ -2,12 +2,18 @@ package dev.gramme.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.gramme.client.routing.Hedging;
+import dev.gramme.client.routing.NodeList;
+import dev.gramme.client.routing.Router;
+import dev.gramme.client.transport.Dialer;
+import dev.gramme.client.transport.EventLoop;
+import dev.gramme.client.transport.HttpTransport;
+import dev.gramme.client.transport.Steps;
 import dev.gramme.client.values.Jackson2Mapper;
 import dev.gramme.client.values.ValueMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.Type;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -46,7 +52,7 @@ public class Gramme implements AutoCloseable {
     private final SharedRounds<Long, RateLimiter.Decision> permits;
 
     private Gramme(Builder builder) {
-        Nodes nodes = new Nodes(builder.urls, builder.remoteUrls, HttpClient::newHttpClient, builder.authorization);
+        NodeList nodes = new NodeList(builder.urls, builder.remoteUrls);
         EventLoop loop = new EventLoop();
         transport = new HttpTransport(loop, new Dialer(builder.tls));
         calls = new Calls(

@@ -1,5 +1,7 @@
 package dev.gramme.client;
 
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.LateAnswer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

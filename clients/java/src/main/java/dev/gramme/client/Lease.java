@@ -1,5 +1,6 @@
 package dev.gramme.client;
 
+import dev.gramme.client.transport.Request;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;

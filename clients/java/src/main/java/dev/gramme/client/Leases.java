@@ -3,6 +3,8 @@ package dev.gramme.client;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Request;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;

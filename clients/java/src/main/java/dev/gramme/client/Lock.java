@@ -1,5 +1,6 @@
 package dev.gramme.client;
 
+import dev.gramme.client.transport.Operation;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 

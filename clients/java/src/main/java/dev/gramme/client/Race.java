@@ -2,6 +2,10 @@ package dev.gramme.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.gramme.client.routing.Hedging;
+import dev.gramme.client.routing.Router;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Patience;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

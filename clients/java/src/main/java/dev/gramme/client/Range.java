@@ -1,5 +1,6 @@
 package dev.gramme.client;
 
+import dev.gramme.client.transport.Request;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;

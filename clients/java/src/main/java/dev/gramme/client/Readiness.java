@@ -2,6 +2,7 @@ package dev.gramme.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.gramme.client.routing.Router;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

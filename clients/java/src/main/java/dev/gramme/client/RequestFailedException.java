@@ -1,5 +1,7 @@
 package dev.gramme.client;
 
+import dev.gramme.client.transport.Answer;
+
 /** The request was refused, or no node could serve it in time. Nothing was written, and nothing will be. */
 public final class RequestFailedException extends GrammeException {
     private static final long serialVersionUID = 1L;

@@ -3,6 +3,16 @@ package dev.gramme.client;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import dev.gramme.client.routing.Hedging;
+import dev.gramme.client.routing.Router;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.EventLoop;
+import dev.gramme.client.transport.LateAnswer;
+import dev.gramme.client.transport.Operation;
+import dev.gramme.client.transport.Patience;
+import dev.gramme.client.transport.Request;
+import dev.gramme.client.transport.SharedBatches;
+import dev.gramme.client.transport.Slots;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

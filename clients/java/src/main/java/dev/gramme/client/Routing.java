@@ -2,6 +2,10 @@ package dev.gramme.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.gramme.client.routing.KnownRing;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Operation;
+import dev.gramme.client.transport.Request;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;

@@ -15,6 +15,7 @@ final class Tracing {
 
     static CallListener ifAvailable() {
         if (HAS_API) {
+            readOpenTelemetry();
             return OpenTelemetrySpans.create(
                     exists("io.opentelemetry.javaagent.OpenTelemetryAgent", ClassLoader.getSystemClassLoader())
                             || Boolean.getBoolean("otel.java.global-autoconfigure.enabled")
@@ -26,6 +27,14 @@ final class Tracing {
     /** Returns an executor whose tasks run with this thread's current span, if there is one. */
     static Executor inCurrentContext(Executor executor) {
         return HAS_API ? OpenTelemetrySpans.inCurrentContext(executor) : executor;
+    }
+
+    /** The client may be a module while OpenTelemetry is on the class path, which modules don't read by default. */
+    private static void readOpenTelemetry() {
+        ClassLoader loader = Tracing.class.getClassLoader();
+        if (Tracing.class.getModule().isNamed() && loader != null) {
+            Tracing.class.getModule().addReads(loader.getUnnamedModule());
+        }
     }
 
     private static boolean exists(String name, @Nullable ClassLoader loader) {

@@ -2,6 +2,9 @@ package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.client.transport.Answer;
+import dev.gramme.client.transport.Operation;
+import dev.gramme.client.transport.Siblings;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
