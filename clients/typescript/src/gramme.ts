@@ -1,9 +1,9 @@
 import { CALL_OPTIONS, type CallOptions, checkOptions } from "./arguments.js";
 import { Bucket } from "./bucket.js";
 import { Locks, type LocksOptions } from "./coordination/locks.js";
-import { type RateLimit, RateLimiter } from "./coordination/rate-limiter.js";
+import { RateLimiter } from "./coordination/rate-limiter.js";
 import { Waiters } from "./coordination/waiters.js";
-import type { Window } from "./coordination/window.js";
+import type { RateLimit, Window } from "./coordination/window.js";
 import { type BucketOptions, Keyspace } from "./keyspace.js";
 import { type BucketProperties, Properties } from "./properties.js";
 import { Transaction } from "./transaction.js";

@@ -3,7 +3,8 @@ export type { Bucket, PutOptions } from "./bucket.js";
 export { type Change, type Conditions, type Pointer, pointer, type Tests } from "./change.js";
 export type { Lock } from "./coordination/lock.js";
 export type { AcquireOptions, Locks, LocksOptions } from "./coordination/locks.js";
-export type { RateLimit, RateLimiter, Verdict } from "./coordination/rate-limiter.js";
+export type { RateLimiter } from "./coordination/rate-limiter.js";
+export type { RateLimit, Verdict } from "./coordination/window.js";
 export {
   ConditionFailedError,
   GrammeError,

@@ -16,10 +16,13 @@ export interface Operation extends Fields {
   /** Replaces the body if the cluster can't compare instants. */
   bodyAsText?: Buffer;
   returnsValue?: boolean;
+  /** Keeps the key out of the URL. Not for a renewal or with `returnsValue`, which a batch does not offer. */
+  hasSecretKey?: boolean;
 }
 
 /** Returns the operation as a batch or a transaction takes it. */
-export function toJson({ key, sort, body, returnsValue: _, bodyAsText: __, ...fields }: Operation): object {
+export function toJson(operation: Operation): object {
+  const { key, sort, body, returnsValue: _, bodyAsText: __, hasSecretKey: ___, ...fields } = operation;
   return {
     ...fields,
     keyBase64: key.toString("base64"),
@@ -37,7 +40,7 @@ export function toRequest(operation: Operation, quorum: string | undefined): Req
   };
   const common = { target: { bucket, key }, hedge, body, takesTimeout: true };
   // Only a batch takes an exact expiry.
-  if (operation.expires) {
+  if (operation.expires || operation.hasSecretKey) {
     const headers = { "content-type": "application/json" };
     return {
       ...common,
@@ -45,6 +48,7 @@ export function toRequest(operation: Operation, quorum: string | undefined): Req
       path: withQuery("/v1/batch", { quorum }),
       headers,
       operations: [toJson(operation)],
+      onlyReads: op === "get",
     };
   }
   const path = `/v1/kv/${(sort ? [bucket, key, sort] : [bucket, key]).map(percentEncode).join("/")}`;

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
-import { promisify } from "node:util";
+import { inspect, promisify } from "node:util";
 import type { SessionData } from "express-session";
-import { connect } from "../src/index.js";
+import { connect, GrammeError } from "../src/index.js";
 import { GrammeSessionStore } from "../src/stores/express-session.js";
-import { clusterUrls, until } from "./support.js";
+import { GrammeKeyvStore } from "../src/stores/keyv.js";
+import { answering, clusterUrls, fakeNode, forwarding, until } from "./support.js";
 
 type Session = SessionData & Record<string, unknown>;
 
@@ -123,4 +124,39 @@ test("all gives an array of the sessions that can be read", async () => {
     ["a"],
   );
   assert.deepEqual([await store.ids(), await store.get("broken")], [["a"], null]);
+});
+
+test("a touch keeps what others have saved since the load", async () => {
+  const { load, save, touch, stored } = await loggedIn();
+  const [slow, quick] = [await load(), await load()];
+  await save(Object.assign(quick, { user: "bob" }));
+  const before = Number((await stored())?.expires);
+  await until(async () => {
+    await touch(slow);
+    return Number((await stored())?.expires) > before;
+  });
+  assert.equal((await load()).user, "bob");
+});
+
+test("an id reaches neither a URL nor an error", async (test) => {
+  const [node, id, bucket] = [await fakeNode(test, forwarding()), `${randomUUID()}+/=`, randomUUID()];
+  const proxied = connect(node.url, { discovery: false });
+  const store = new GrammeSessionStore({ client: proxied, bucket });
+  const cache = new GrammeKeyvStore({ client: proxied, bucket: randomUUID(), timeoutMillis: 10_000 });
+  await store.set(id, { cookie: { originalMaxAge: 600_000 } });
+  const session = (await store.get(id)) as Session;
+  await store.touch(id, session);
+  await store.set(id, session);
+  await store.destroy(id);
+  const secret = new RegExp(id.slice(0, 36));
+  assert.doesNotMatch(node.requests.map(({ url }) => url).join(), secret);
+
+  await cache.get("warm");
+  node.handler = (response, request) =>
+    answering(403, { detail: `not for ${id}`, instance: request.url })(response, request);
+  const calls = [store.get(id), store.set(id, session), store.touch(id, session), store.destroy(id)];
+  for (const result of await Promise.allSettled([...calls, cache.get(id), cache.set(id, 1), cache.delete(id)])) {
+    assert.ok(result.status === "rejected" && result.reason instanceof GrammeError);
+    assert.doesNotMatch(inspect(result.reason), secret);
+  }
 });

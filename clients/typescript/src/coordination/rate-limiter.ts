@@ -1,20 +1,6 @@
 import { CALL_OPTIONS, type CallOptions, checkName, checkOptions, wholeNumber } from "../arguments.js";
 import type { Keyspace } from "../keyspace.js";
-import { type Usage, Window } from "./window.js";
-
-export interface RateLimit {
-  /** The permits of each key in one window. */
-  limit: number;
-  windowSeconds: number;
-}
-
-export interface Verdict {
-  allowed: boolean;
-  /** The permits that are left in this window. */
-  remaining: number;
-  /** The time until this window ends. */
-  resetAfterMillis: number;
-}
+import { type RateLimit, type Usage, type Verdict, Window } from "./window.js";
 
 /**
  * An exact limit for fixed windows, each of which begins with its first permit. A window is the key `rate:SECONDS:KEY`

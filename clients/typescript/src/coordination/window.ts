@@ -2,7 +2,20 @@ import { ignoreFailedCondition, OutcomeUnknownError, RequestFailedError } from "
 import type { Keyspace } from "../keyspace.js";
 import type { Stored } from "../stored.js";
 import { Call } from "../transport/call.js";
-import type { RateLimit, Verdict } from "./rate-limiter.js";
+
+export interface RateLimit {
+  /** The permits of each key in one window. */
+  limit: number;
+  windowSeconds: number;
+}
+
+export interface Verdict {
+  allowed: boolean;
+  /** The permits that are left in this window. */
+  remaining: number;
+  /** The time until this window ends. */
+  resetAfterMillis: number;
+}
 
 export interface Usage {
   used: number;

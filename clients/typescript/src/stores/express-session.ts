@@ -1,10 +1,12 @@
 import { callbackify } from "node:util";
 import { type SessionData, Store } from "express-session";
 import { checkOptions, wholeNumber } from "../arguments.js";
-import { type Bucket, KEYSPACE } from "../bucket.js";
+import { Bucket, KEYSPACE } from "../bucket.js";
+import { ignoreFailedCondition } from "../errors.js";
 import type { Gramme } from "../gramme.js";
 import type { Transport } from "../transport/transport.js";
 import { KeyOrder } from "./order.js";
+import { hidingKeys, SecretKeyspace } from "./secret-keys.js";
 import { checkClient, lazily, ttlSecondsOf } from "./setup.js";
 import {
   fromStored,
@@ -29,29 +31,34 @@ export interface SessionStoreOptions {
 type Callback<T = void> = (error: unknown, result?: T) => void;
 // biome-ignore lint/suspicious/noConfusingVoidType: subclasses override these methods as express-session declares them
 type Result<T = void> = Promise<T> | void;
+type Original = { id: string; session: StoredSession; context?: string };
 type SessionList = (SessionData & { id: string })[] & Record<string, SessionData>;
 
 /**
  * A store for express-session. A request saves only the attributes that it has changed, so concurrent requests keep each
  * other's. It saves them only if the session still exists, so a late request can't undo a logout. Without a callback,
- * each method returns a promise.
+ * each method returns a promise. Ids reach neither errors nor URLs. They are not hashed, because instances with an older
+ * client must find the same sessions.
  */
 export class GrammeSessionStore extends Store {
   readonly #bucket: () => Promise<Bucket<StoredSession | null>>;
+  readonly #bucketName: string;
   readonly #transport: Transport;
   readonly #order: KeyOrder;
   readonly #ttlSeconds: number;
   readonly #disableTouch: boolean;
   /** What each session object held when it was loaded or last saved. */
-  readonly #originals = new WeakMap<SessionData, { id: string; session: StoredSession }>();
+  readonly #originals = new WeakMap<SessionData, Original>();
 
   constructor(options: SessionStoreOptions) {
     super();
     checkOptions(options, ["client", "bucket", "ttlSeconds", "disableTouch"]);
     const { client, bucket = "express-sessions", ttlSeconds = 86_400, disableTouch = false } = options;
     checkClient(client);
-    const sessions = client.bucket(bucket, { format: SESSION_FORMAT });
-    this.#transport = sessions[KEYSPACE].transport;
+    const { transport, properties } = client.bucket(bucket)[KEYSPACE];
+    const sessions = new Bucket(new SecretKeyspace(transport, properties, bucket, { format: SESSION_FORMAT }));
+    this.#bucketName = bucket;
+    this.#transport = transport;
     this.#order = new KeyOrder(this.#transport, this.#transport.timeoutMillis);
     this.#ttlSeconds = wholeNumber("ttlSeconds", ttlSeconds, 1);
     this.#disableTouch = disableTouch;
@@ -59,7 +66,7 @@ export class GrammeSessionStore extends Store {
   }
 
   override get(id: string, callback?: Callback<SessionData | null>): Result<SessionData | null> {
-    return answer(callback, () => this.#order.run("read", id, () => this.#load(id)));
+    return answer(callback, () => this.#inOrder("read", id, () => this.#load(id)));
   }
 
   /** express-session copies what `get` has returned into the object that it later passes to `set`. */
@@ -73,7 +80,7 @@ export class GrammeSessionStore extends Store {
   override set(id: string, given: SessionData, callback?: Callback): Result {
     return answer(callback, async () => {
       const session = toStored(given);
-      await this.#order.run("write", id, () => this.#save(id, given, session));
+      await this.#inOrder("write", id, () => this.#save(id, given, session));
     });
   }
 
@@ -82,12 +89,11 @@ export class GrammeSessionStore extends Store {
       if (this.#disableTouch) return;
       const [session, original] = [toStored(given), this.#originalOf(id, given)];
       if (original && marginOf(original) > 0 && haveSameCookie(original, session)) {
-        const ttlSeconds = this.#ttlSecondsOf(session);
-        await this.#order.run("renewal", id, async () => (await this.#bucket()).renew(id, { ttlSeconds }));
+        await this.#inOrder("renewal", id, () => this.#renew(id, given, this.#ttlSecondsOf(session)));
         return;
       }
       // express-session does not count a new `maxAge` as a change.
-      await this.#order.run("write", id, async () => {
+      await this.#inOrder("write", id, async () => {
         if (this.#originalOf(id, given)) return this.#save(id, given, session);
         const found = await this.#load(id);
         if (found) await this.#save(id, found, { ...found, cookie: session.cookie ?? found.cookie });
@@ -96,7 +102,7 @@ export class GrammeSessionStore extends Store {
   }
 
   override destroy(id: string, callback?: Callback): Result {
-    return answer(callback, () => this.#order.run("write", id, async () => (await this.#bucket()).delete(id)));
+    return answer(callback, () => this.#inOrder("write", id, async () => (await this.#bucket()).delete(id)));
   }
 
   /** Gives an array of the sessions, each with its `id`. */
@@ -128,11 +134,28 @@ export class GrammeSessionStore extends Store {
     });
   }
 
+  #inOrder<T>(kind: "read" | "renewal" | "write", id: string, work: () => Promise<T>): Promise<T> {
+    return this.#order.run(kind, id, () => work().catch(hidingKeys(this.#bucketName, id)));
+  }
+
+  /** `Bucket.renew` needs the id in the URL, so this writes the session back, unless it has changed. */
+  async #renew(id: string, given: SessionData, leastSeconds: number): Promise<void> {
+    const [bucket, loaded] = [await this.#bucket(), this.#originals.get(given)];
+    const writeBack = (session: StoredSession, context: string) =>
+      bucket
+        .put(id, session, { context, ttlSeconds: Math.max(leastSeconds, this.#ttlSecondsOf(session)) })
+        .then(() => true, ignoreFailedCondition);
+    if (loaded?.context && (await writeBack(loaded.session, loaded.context))) return;
+    // Another request has written since the load, perhaps long ago. If yet another comes between, it renews the session.
+    const stored = await bucket.read(id);
+    if (stored?.value) await writeBack(stored.value, stored.context);
+  }
+
   async #load(id: string): Promise<SessionData | null> {
     const stored = await (await this.#bucket()).read(id);
     if (!stored?.value) return null;
     const session = this.#unlessExpired(stored.value, stored.expires);
-    if (session) this.#originals.set(session, { id, session: stored.value });
+    if (session) this.#originals.set(session, { id, session: stored.value, context: stored.context });
     return session;
   }
 
@@ -149,9 +172,13 @@ export class GrammeSessionStore extends Store {
   async #list<T>(pick: (id: string, session: SessionData) => T): Promise<T[]> {
     await this.#order.drained();
     const picked: T[] = [];
-    for await (const { key, value, expires } of (await this.#bucket()).list()) {
-      const session = value && this.#unlessExpired(value, expires);
-      if (session) picked.push(pick(String(key), session));
+    try {
+      for await (const { key, value, expires } of (await this.#bucket()).list()) {
+        const session = value && this.#unlessExpired(value, expires);
+        if (session) picked.push(pick(String(key), session));
+      }
+    } catch (error) {
+      hidingKeys(this.#bucketName)(error);
     }
     return picked;
   }

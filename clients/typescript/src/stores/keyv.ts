@@ -8,6 +8,7 @@ import { Call } from "../transport/call.js";
 import { Slots } from "../transport/slots.js";
 import { CircuitBreaker } from "./breaker.js";
 import { KeyOrder } from "./order.js";
+import { hidingKeys } from "./secret-keys.js";
 import { checkClient, lazily, ttlSecondsOf } from "./setup.js";
 
 const UNAVAILABLE = "urn:gramme:problem:unavailable";
@@ -39,6 +40,7 @@ export class GrammeKeyvStore extends EventEmitter {
   /** Keyv 5 offers `iterator` only for the dialects on its list. */
   readonly opts: object = { dialect: "etcd" };
   readonly #bucket: () => Promise<Bucket<unknown>>;
+  readonly #bucketName: string;
   readonly #call: CallOptions;
   readonly #order: KeyOrder;
   readonly #slots = new Slots(MAX_IN_FLIGHT);
@@ -52,6 +54,7 @@ export class GrammeKeyvStore extends EventEmitter {
     const { client, bucket = "keyv", timeoutMillis = 2_000 } = options;
     checkClient(client);
     const entries = client.bucket(bucket);
+    this.#bucketName = bucket;
     this.#call = { timeoutMillis: wholeNumber("timeoutMillis", timeoutMillis, 1) };
     this.#order = new KeyOrder(entries[KEYSPACE].transport, timeoutMillis);
     this.#bucket = lazily(async () => {
@@ -67,7 +70,7 @@ export class GrammeKeyvStore extends EventEmitter {
     const { value, stored } = this.#unsent.get(entry) ?? {};
     if (stored) return stored.then(() => structuredClone(value) as Value);
     return (await this.#order.run("read", entry, () =>
-      this.#unlessDown((bucket) => bucket.get(entry, this.#call)),
+      this.#unlessDown(key, (bucket) => bucket.get(entry, this.#call)),
     )) as Value;
   }
 
@@ -90,7 +93,11 @@ export class GrammeKeyvStore extends EventEmitter {
       if (name) await bucket.put(name, key, options);
       await bucket.put(entry, set.value, options);
     };
-    const set: UnsentSet = { value, ttlMillis, stored: this.#order.run("write", entry, () => this.#unlessDown(send)) };
+    const set: UnsentSet = {
+      value,
+      ttlMillis,
+      stored: this.#order.run("write", entry, () => this.#unlessDown(key, send)),
+    };
     this.#unsent.set(entry, set);
     return set.stored.finally(seal);
   }
@@ -110,15 +117,15 @@ export class GrammeKeyvStore extends EventEmitter {
     };
     return this.#order.run("write", entry, async () => {
       // During an outage it gives up its slot, where the timeouts of many deletes would add up.
-      const found = await this.#inSlot(async () => (this.#breaker.isDown ? undefined : this.#run(send)));
-      return found ?? this.#run(send);
+      const found = await this.#inSlot(async () => (this.#breaker.isDown ? undefined : this.#run(key, send)));
+      return found ?? this.#run(key, send);
     });
   }
 
   /** Deletes the entries of this namespace. */
   async clear(): Promise<void> {
     await this.#order.drained();
-    await this.#run((bucket) => bucket.deleteAll({ prefix: this.#prefix }));
+    await this.#run("", (bucket) => bucket.deleteAll({ prefix: this.#prefix }));
   }
 
   /** Yields the keys and values of a namespace. Keyv 6 also clears a namespace with it. */
@@ -154,10 +161,10 @@ export class GrammeKeyvStore extends EventEmitter {
     return { entry: this.#prefix + HASHED + hash, name: this.#prefix + NAME + hash };
   }
 
-  #unlessDown<T>(work: (bucket: Bucket<unknown>) => Promise<T>): Promise<T> {
+  #unlessDown<T>(key: string, work: (bucket: Bucket<unknown>) => Promise<T>): Promise<T> {
     return this.#inSlot(() => {
       this.#breaker.throwIfDown();
-      return this.#run(work);
+      return this.#run(key, work);
     });
   }
 
@@ -165,7 +172,7 @@ export class GrammeKeyvStore extends EventEmitter {
     return this.#slots.use(new Call(MAX_WAIT_MILLIS), work);
   }
 
-  #run<T>(work: (bucket: Bucket<unknown>) => Promise<T>): Promise<T> {
-    return this.#breaker.watch(() => this.#bucket().then(work));
+  #run<T>(key: string, work: (bucket: Bucket<unknown>) => Promise<T>): Promise<T> {
+    return this.#breaker.watch(() => this.#bucket().then(work).catch(hidingKeys(this.#bucketName, key)));
   }
 }

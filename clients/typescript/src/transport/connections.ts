@@ -128,6 +128,7 @@ export class Connections {
 function describe(url: string, { code = "", message }: NodeJS.ErrnoException): string {
   if (/CERT|SIGNATURE|SSL|EPROTO/.test(code))
     return `${message.trim()}. Check that the node uses TLS, and that the client has its CA`;
-  if (code === "ECONNRESET" && url.startsWith("http:")) return `${message}. If the node uses TLS, write https://`;
+  if (/ECONNRESET|EPIPE|HPE_INVALID_CONSTANT/.test(code) && url.startsWith("http:"))
+    return `${message}. If the node uses TLS, write https://`;
   return message || code;
 }

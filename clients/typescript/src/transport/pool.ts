@@ -1,8 +1,9 @@
-import dns, { type LookupAddress, type LookupOptions } from "node:dns";
+import dns, { type LookupOptions } from "node:dns";
 import http from "node:http";
 import https from "node:https";
 import type { LookupFunction, Socket } from "node:net";
 import type { ConnectionOptions } from "node:tls";
+import { HostAddresses } from "./host-addresses.js";
 
 /** A node closes idle connections after 75 s, and many load balancers after 60 s. */
 const IDLE_MILLIS = 30_000;
@@ -16,8 +17,7 @@ export class Pool {
   readonly agent: http.Agent;
   readonly #resolve: LookupFunction | undefined;
   readonly #uses = new WeakMap<Socket, { lastMillis: number; retireMillis: number }>();
-  /** Empty if the host is an IP address. */
-  #addresses: LookupAddress[] = [];
+  readonly #addresses = new HostAddresses();
   #suspectedAddress: string | undefined;
   #nextLookup: NodeJS.Timeout | undefined;
 
@@ -48,7 +48,7 @@ export class Pool {
   }
 
   #hasMoved(socket: Socket): boolean {
-    return this.#addresses.length > 0 && !this.#addresses.some(({ address }) => address === socket.remoteAddress);
+    return this.#addresses.isGone(socket.remoteAddress ?? "");
   }
 
   #closeIdle(condition: (socket: Socket) => boolean): void {
@@ -62,10 +62,12 @@ export class Pool {
       if (error) return done(error, []);
       const all = typeof found === "string" ? [{ address: found, family }] : found;
       const next = all.findIndex(({ address }) => address === this.#suspectedAddress) + 1;
-      this.#addresses = [...all.slice(next), ...all.slice(0, next)];
+      const ordered = [...all.slice(next), ...all.slice(0, next)];
+      const addresses = all.map(({ address }) => address);
+      this.#addresses.record(addresses, performance.now());
       this.#closeIdle((socket) => this.#hasMoved(socket));
-      const [first] = this.#addresses;
-      return options.all || !first ? done(null, this.#addresses) : done(null, first.address, first.family);
+      const [first] = ordered;
+      return options.all || !first ? done(null, ordered) : done(null, first.address, first.family);
     });
   };
 
