@@ -1,6 +1,9 @@
 import asyncio
+import logging
+import math
 from collections.abc import Callable
 from contextlib import nullcontext
+from decimal import Decimal
 from typing import Any
 
 import pytest
@@ -10,7 +13,7 @@ from django.core.exceptions import ImproperlyConfigured
 from freezegun import freeze_time
 from support import URLS, FakeNode, answering, concurrently, forward, unavailable, unique, until
 
-from gramme import RequestFailedError
+from gramme import GrammeError, RequestFailedError
 from gramme.django.cache import GrammeCache
 from gramme.django.sessions import SessionStore
 
@@ -178,3 +181,46 @@ def test_calls_for_many_keys_are_batches(node: FakeNode) -> None:
     asyncio.run(cache.adelete_many("ef"))
     assert cache.get_many("abcdefg") == {"g": 1}
     assert not [request for request in node.requests if request.path.startswith("/v1/kv/")]
+
+
+@pytest.mark.parametrize("timeout", ["60", Decimal(60), 59.5])
+def test_a_timeout_may_be_whatever_the_redis_cache_takes(timeout: object) -> None:
+    cache = new_cache()
+    cache.set("set", 1, timeout)
+    cache.set_many({"many": 1, "touched": 1}, timeout)
+    assert (cache.add("added", 1, timeout), cache.touch("touched", timeout)) == (True, True)
+    for key in "set", "many", "added", "touched":
+        assert 0 < (cache._bucket.open().ttl(cache._name(key, None)) or 0) < 61
+    cache.set("set", 2, "0")
+    assert "set" not in cache
+
+
+def test_touch_sends_the_value_only_if_a_renewal_cannot_set_the_time(node: FakeNode) -> None:
+    cache = new_cache(location=node.url)
+    cache.set("page", bytes(500_000), 60)
+    for timeout, sends_value in (300, False), (600, False), (100, True), (None, True), (None, False), (100, True):
+        node.requests.clear()
+        assert cache.touch("page", timeout)
+        assert any(len(request.body) > 1_000 for request in node.requests) == sends_value
+        left = cache._bucket.open().ttl(cache._name("page", None))
+        assert left == (pytest.approx(timeout, abs=30) if timeout else math.inf)
+
+
+@pytest.mark.parametrize("status", [403, 413, 503])
+def test_a_session_id_in_a_key_reaches_no_error_or_log(
+    node: FakeNode, caplog: pytest.LogCaptureFixture, status: int
+) -> None:
+    cache, key = new_cache(location=node.url), "django.contrib.sessions.cachesesame"
+    cache.set(key, Outdated())
+    cache.get(key)
+    node.handler = answering(status, {"detail": f"django-cache/a:=:1:{key} is refused"}, **{"retry-after": "60"})
+    calls: list[Callable[[], object]] = [lambda: cache.set(key, 1), lambda: cache.get(key), lambda: cache.delete(key)]
+    for call in calls:
+        try:
+            call()
+        except GrammeError as error:
+            logging.warning("%s", error.problem, exc_info=True)
+    node.handler = forward
+    assert "is refused" in caplog.text
+    assert "sesame" not in caplog.text
+    until(lambda: not cache._breaker._is_recovering)

@@ -1,3 +1,4 @@
+import json
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -5,7 +6,7 @@ from datetime import timedelta
 from typing import Any, cast
 
 import pytest
-from flask import Flask, get_flashed_messages, session
+from flask import Flask, current_app, flash, get_flashed_messages, request, session
 from flask.json.tag import TaggedJSONSerializer
 from freezegun import freeze_time
 from support import URLS, FakeNode, forward, unavailable
@@ -173,3 +174,25 @@ def test_an_error_page_is_shown_during_an_outage(node: FakeNode) -> None:
         assert browser.visit(view).text == "Sorry []"
     node.handler = forward
     assert browser.attributes() == "{'user': 'ann'}"
+
+
+def test_a_session_is_complete_for_code_that_bypasses_its_methods() -> None:
+    browser = Browser()
+    browser.visit(lambda: session.update(user="ann"))
+
+    def as_before_flask_3_1_3() -> object:
+        return json.dumps(browser.interface.open_session(current_app, request))
+
+    assert browser.visit(as_before_flask_3_1_3).text == repr('{"user": "ann"}')
+    assert browser.visit(lambda: json.dumps(cast(Any, session)._get_current_object())).text == repr('{"user": "ann"}')
+    assert browser.attributes() == "{'user': 'ann'}"
+
+
+def test_the_cookie_goes_with_the_last_attribute_unless_another_request_has_added_one() -> None:
+    browser = Browser()
+    browser.visit(lambda: flash("welcome"))
+    assert browser.visit(get_flashed_messages).text == "['welcome']"
+    assert browser.cookie == "session="
+    browser.visit(lambda: flash("welcome"))
+    browser.visit(lambda: (get_flashed_messages(), browser.visit(lambda: session.update(a=1))))
+    assert browser.attributes() == "{'a': 1}"

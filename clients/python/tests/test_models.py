@@ -4,7 +4,7 @@ from decimal import Decimal
 from typing import Any
 
 import pytest
-from pydantic import BaseModel, ConfigDict, Field, RootModel, SecretStr
+from pydantic import AliasChoices, AliasPath, BaseModel, ConfigDict, Field, RootModel, SecretStr
 
 from gramme import Change, Format, Gramme, UnreadableValueError
 from gramme._values.formats import format_of
@@ -40,6 +40,22 @@ class Guild(BaseModel):
     members: set[Maker]
 
 
+class Visit(BaseModel):
+    user_id: int = Field(validation_alias="userId")
+    price: Decimal = Field(validation_alias=AliasPath("prices", 1, "net"))
+    city: str = Field(validation_alias=AliasChoices("town", "place"), serialization_alias="where")
+
+
+class Mixed(BaseModel):
+    maker: Maker = Field(alias="madeBy")
+    user_id: int = Field(serialization_alias="userId")
+
+
+class Club(BaseModel):
+    members: dict[int, list[Member]]
+    teas: tuple[Tea, Mixed]
+
+
 ANN = Maker(name="Ann")
 BY_HAND = Format[Tea](
     "application/json", lambda tea: tea.model_dump_json(by_alias=True).encode(), Tea.model_validate_json
@@ -54,6 +70,16 @@ BY_HAND = Format[Tea](
         (RootModel[list[Decimal]], RootModel[list[Decimal]]([Decimal("1.0")])),
         (Guild, Guild(members={ANN})),
         (Member, Member(user_id=7)),
+        (Visit, Visit.model_validate({"userId": 7, "prices": [0, {"net": "0.12345678901234567890"}], "place": "Rome"})),
+        (Mixed, Mixed(madeBy=ANN, user_id=7)),
+        (
+            Club,
+            Club(
+                members={1: [Member(user_id=7)]},
+                teas=(Tea(price=Decimal("4.50"), madeBy=ANN), Mixed(madeBy=ANN, user_id=7)),
+            ),
+        ),
+        (RootModel[list[Member]], RootModel[list[Member]]([Member(user_id=7)])),
     ],
 )
 def test_a_model_comes_back(client: Gramme, key: str, kind: Any, value: object) -> None:

@@ -1,17 +1,19 @@
 import math
-from collections import deque
+from collections import Counter, OrderedDict, defaultdict, deque
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta, timezone
 from decimal import Decimal
 from enum import Enum
 from ipaddress import IPv4Address
 from pathlib import Path
-from typing import Any, Literal, NamedTuple
+from typing import Any, Generic, Literal, NamedTuple, TypeVar
 from uuid import UUID, uuid4
 
 import pytest
 
 from gramme import Gramme, UnreadableValueError
+
+E = TypeVar("E")
 
 
 class Size(Enum):
@@ -40,9 +42,41 @@ class Order:
     parent: "Order | None" = field(default=None, compare=False)
 
 
+@dataclass
+class Page(Generic[E]):
+    items: list[E]
+    next: "Page[E] | None" = None
+
+
+@dataclass
+class NotedPage(Page[Line], Generic[E]):
+    note: E | None = None
+
+
+@dataclass
+class Offers(Page[Offer]):
+    pass
+
+
+class Prices(dict[date, Decimal]):
+    pass
+
+
+@dataclass
+class Tally:
+    counts: Counter[int]
+    lines: defaultdict[str, list[Line]]
+    order: OrderedDict[str, Size]
+    prices: Prices
+
+
 @pytest.mark.parametrize(
     ("kind", "value"),
     [
+        (Page[Line], Page([Line("tea")], Page([Line("milk")]))),
+        (Page[Page[Decimal]], Page([Page([Decimal("4.50")])])),
+        (NotedPage[date], NotedPage([Line("tea")], note=date(2027, 3, 1))),
+        (Offers, Offers([Offer(Decimal("4.50"))])),
         (Order, Order(Decimal("0.12345678901234567890"), [Line("tea")], Order(Decimal("4.50")))),
         (list[Line | Gift], [Line("tea"), Gift("tea", "for Ann")]),
         (dict[int, tuple[Size, bytes]], {7: (Size.LARGE, b"\xff")}),
@@ -113,3 +147,27 @@ def test_a_decimal_in_plain_json_warns_once(client: Gramme, key: str, caplog: py
         client.bucket("values").set(key, {"price": Decimal(price)})
     assert client.bucket("values").get(key) == {"price": 19.5}
     assert caplog.text.count("will be refused") == 1
+
+
+def test_a_mapping_comes_back_as_its_declared_class(client: Gramme, strong: str, key: str) -> None:
+    bucket, prices = client.bucket(strong, Tally), Prices({date(2027, 3, 1): Decimal("4.50")})
+    tally = Tally(Counter([7, 7]), defaultdict(list, a=[Line("tea")]), OrderedDict(b=Size.LARGE), prices)
+    bucket.set(key, tally)
+
+    def add(old: Any) -> Any:
+        old.counts[8] += 1
+        old.lines["new"].append(Line("milk"))
+        return old
+
+    bucket.update(key, add)
+    found = bucket.get(key)
+    assert repr(found) == repr(add(tally))
+    assert found
+    assert type(found.prices) is Prices
+
+
+def test_the_result_of_ttl_is_a_valid_expiry(client: Gramme, key: str) -> None:
+    bucket = client.bucket("values")
+    bucket.set(key, 1)
+    bucket.set(key + "copy", 1, ex=bucket.ttl(key))
+    assert bucket.ttl(key + "copy") == math.inf

@@ -81,16 +81,17 @@ class Sessions:
         data = self.encode(attributes).encode()
         return self.bucket.open().set(_key(session_id), data, self._ttl(attributes), nx=True)
 
-    def save(self, session_id: str, attributes: Attributes, original: Original | None) -> bool:
+    def save(self, session_id: str, attributes: Attributes, original: Original | None) -> Attributes | None:
         """Writes what has changed since `original`, so that concurrent requests keep each other's attributes.
 
-        Returns False if the session was deleted, so that a late request can't undo a logout.
+        Returns all attributes, or None if the session was deleted, so that a late request can't undo a logout.
         """
         text = self.encode(attributes)
         merged = edited = self.decode(text)
         if original and original.etag:
             with suppress(ConditionFailedError):
-                return self.bucket.open().set(_key(session_id), text.encode(), self._ttl(edited), etag=original.etag)
+                self.bucket.open().set(_key(session_id), text.encode(), self._ttl(edited), etag=original.etag)
+                return edited
 
         def edit(stored: bytes | None) -> bytes | None:
             nonlocal merged
@@ -101,7 +102,8 @@ class Sessions:
             merged = _merge(self.decode(original.text), edited, present) if original and present is not None else edited
             return self.encode(merged).encode()
 
-        return self.bucket.open().update(_key(session_id), edit, lambda _: self._ttl(merged)) is not None
+        written = self.bucket.open().update(_key(session_id), edit, lambda _: self._ttl(merged))
+        return None if written is None else merged
 
     def renew(self, session_id: str) -> bool:
         """Restarts the default lifetime. Returns False if the session was deleted."""

@@ -21,6 +21,8 @@ __all__ = ["GrammeSession", "GrammeSessionInterface"]
 
 _UNUSED_RENEWAL_SECONDS = 60
 """How often requests that don't use a permanent session renew it."""
+_NOT_LOADED: Any = object()
+"""The only key of a session until it is loaded. json's encoder asks an empty dict for no items, and writes {}."""
 
 
 class GrammeSession(SecureCookieSession):
@@ -34,6 +36,18 @@ class GrammeSession(SecureCookieSession):
     _failure: GrammeError | None = None
     _was_cleared = False
     _is_renewal_due = False
+    _is_accessed = False
+
+    @property
+    def accessed(self) -> bool:
+        return self._is_accessed
+
+    @accessed.setter
+    def accessed(self, value: bool) -> None:
+        # Since 3.1.3, Flask sets this whenever it hands the session out. Code in C may then bypass our methods.
+        self._is_accessed = value
+        if value:
+            self._load()
 
     @property
     def sid(self) -> str | None:
@@ -59,11 +73,12 @@ class GrammeSession(SecureCookieSession):
     def _load(self) -> None:
         if not (source := self._source) or not self._stored_id:
             return
-        self.accessed, is_error_page = True, _is_error_page()
+        self._is_accessed, is_error_page = True, _is_error_page()
         try:
             loaded = source.load(self._stored_id)
         except GrammeError as error:
-            self._failure, self._source = error, None
+            self._failure = error
+            self._end_loading()
             if is_error_page:
                 return
             raise
@@ -73,7 +88,11 @@ class GrammeSession(SecureCookieSession):
                 self._original = loaded[1]
             else:
                 self._stored_id = None
-            self._source = None
+            self._end_loading()
+
+    def _end_loading(self) -> None:
+        dict.pop(self, _NOT_LOADED, None)
+        self._source = None
 
 
 def _is_error_page() -> bool:
@@ -110,7 +129,8 @@ class GrammeSessionInterface(SecureCookieSessionInterface):
         if (cookie := super().open_session(app, request)) is None:
             return None  # Flask then asks for a secret key.
         session = GrammeSession()
-        if "id" in cookie:
+        if cookie.get("id"):
+            dict.__setitem__(session, _NOT_LOADED, None)
             session._source, session._stored_id = self._sessions(app), cookie["id"]
             period = min(_UNUSED_RENEWAL_SECONDS, app.permanent_session_lifetime.total_seconds() / 10)
             session._is_renewal_due = cookie.permanent and time.time() - cookie.get("at", 0) > period
@@ -151,7 +171,11 @@ class GrammeSessionInterface(SecureCookieSessionInterface):
             # A change of a nested value does not set `modified`.
             if original and original.text == sessions.encode(attributes):
                 return sessions.renew(session._stored_id)
-            return sessions.save(session._stored_id, attributes, original)
+            saved = sessions.save(session._stored_id, attributes, original)
+            if saved == {}:
+                # The cookie goes with the last attribute. The session stays stored, for requests in flight.
+                session._stored_id = None
+            return saved is not None
         # If the cluster fails halfway, a cleared session must be gone, and a regenerated one must still exist.
         if session._stored_id and session._was_cleared:
             sessions.delete(session._stored_id)

@@ -5,7 +5,7 @@ from collections.abc import Awaitable, Callable, Iterable, Mapping
 from dataclasses import replace
 from typing import Generic, TypeVar
 
-from gramme._arguments import name_bytes
+from gramme._arguments import MAX_TTL_SECONDS, name_bytes
 from gramme._core.bulk import read_all, write_all
 from gramme._core.feed import Feed
 from gramme._core.keyspace import Keyspace
@@ -59,7 +59,8 @@ class Bucket(Generic[T]):
         """Returns the seconds until the value expires: infinity if it never does, and None if there is no value."""
         siblings = siblings_of(await self._keyspace.read(key))
         if expires := expiry_of(siblings):
-            return max(0, expires.timestamp() - self._keyspace.transport.nodes.clock.now())
+            # The result must be a valid `ex`, although this clock may differ a little from the node's.
+            return min(MAX_TTL_SECONDS, max(0.001, expires.timestamp() - self._keyspace.transport.nodes.clock.now()))
         return math.inf if siblings else None
 
     async def set(

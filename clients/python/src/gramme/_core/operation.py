@@ -22,7 +22,7 @@ Key = str | bytes
 """Text, which stands for its UTF-8, or any bytes. A listing gives bytes only if they are not text."""
 
 Ttl = Seconds | Literal["never"]
-"""The time until a value expires. A fraction of a second is rounded up."""
+"""The time until a value expires. A fraction of a second is rounded up, and infinity means never."""
 
 Indexed = str | float | Decimal | date | time | UUID | Enum
 """The value of an indexed field."""
@@ -75,7 +75,7 @@ def is_refused_for_times(error: RequestFailedError) -> bool:
 def ttl_field(ex: Ttl | None) -> str | None:
     if ex is None:
         return None
-    return "never" if ex == "never" else str(math.ceil(seconds("ex", ex)))
+    return "never" if ex == "never" or ex == math.inf else str(math.ceil(seconds("ex", ex)))
 
 
 def metadata_field(metadata: Mapping[str, str] | None) -> dict[str, str] | None:

@@ -15,7 +15,7 @@ class Exchange:
     def __init__(self, runtime: Runtime, url: str, request: Request) -> None:
         self._runtime = runtime
         self._url = url
-        self._pool = runtime.pools.get(url) or runtime.pools.setdefault(url, Pool(runtime, url))
+        self._pool = Pool.of(runtime, url)
         self._data = encode(request, self._pool.url.authority, self._pool.url.path)
         self._is_read = request.method == "GET"
         self._parser = Parser()
@@ -42,7 +42,7 @@ class Exchange:
         except OSError as error:
             self.distrust()
             self.close()
-            answer = self.abandon(str(error) or type(error).__name__)
+            answer = self.abandon(self._describe(error))
             answer.is_refused_by_tls = is_refused_by_tls(error)
             return answer
         except BaseException:
@@ -76,6 +76,12 @@ class Exchange:
         if pooled := self._pooled:
             self._pooled = None
             pooled.connection.close()
+
+    def _describe(self, error: OSError) -> str:
+        """A port with TLS closes a plain request's connection, or resets it if a body is left unread."""
+        text = str(error) or type(error).__name__
+        may_need_tls = self._sent_at is not None and not self._pool.url.is_secure and isinstance(error, ConnectionError)
+        return f"{text}. If the node uses TLS, write https://" if may_need_tls else text
 
     async def _send(self, end: float) -> Pooled | None:
         runtime = self._runtime

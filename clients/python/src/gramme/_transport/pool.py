@@ -5,6 +5,7 @@ import socket
 from collections import deque
 from dataclasses import dataclass, field
 from functools import partial
+from typing import cast
 
 from gramme._clock import monotonic
 from gramme._transport.connections import Connection, is_refused_by_tls
@@ -16,6 +17,8 @@ _IDLE_SECONDS = 30
 _MAX_AGE_SECONDS = 60
 """Replacing connections spreads a client over the nodes that have joined a balancer."""
 _LOOKUP_SECONDS = 5
+_GRACE_SECONDS = 10
+"""Weighted and multivalue records answer with only some addresses, so one is gone only after this long an absence."""
 _NEXT_ADDRESS_SECONDS = 0.25
 """The connection attempt delay of RFC 8305."""
 _MAX_DIALS = 16
@@ -44,9 +47,14 @@ class Pool:
         self._refilled = Signal()
         self._dials: list[Outcome[None]] = []
         self._addresses = [self.url.host] if self.url.is_numeric else []
+        self._absent_since: dict[str, float] = {}
         self._suspect: str | None = None
         self._resolved_at = self._lookup_due = math.inf if self._addresses else -math.inf
         self._lookup: Outcome[None] | None = None
+
+    @staticmethod
+    def of(runtime: Runtime, url: str) -> "Pool":
+        return cast(Pool, runtime.pools.get(url) or runtime.pools.setdefault(url, Pool(runtime, url)))
 
     def take(self, runtime: Runtime, is_read: bool) -> Pooled | Signal:
         """Returns an idle connection, or else the signal that there may be one again."""
@@ -102,7 +110,8 @@ class Pool:
             self._idle.popleft().connection.close()
 
     def _is_usable(self, pooled: Pooled, now: float, is_read: bool) -> bool:
-        if pooled.address not in self._addresses or (pooled.successor and pooled.successor.is_set):
+        is_gone = pooled.address not in self._addresses and pooled.address not in self._absent_since
+        if is_gone or (pooled.successor and pooled.successor.is_set):
             return False
         is_recent = now - pooled.idle_since < _RECENT_SECONDS
         if is_recent and pooled.is_new:
@@ -120,12 +129,20 @@ class Pool:
 
     async def _resolve(self, runtime: Runtime) -> None:
         try:
-            self._addresses = list(dict.fromkeys(await runtime.resolve(self.url.host, self.url.port)))
+            self._record(await runtime.resolve(self.url.host, self.url.port))
         except OSError as error:
             # While the name server is down, the known addresses stay valid.
             if not self._addresses or error.errno == socket.EAI_NONAME:
                 raise
         self._resolved_at = monotonic()
+
+    def _record(self, found: list[str]) -> None:
+        now = monotonic()
+        absent = self._absent_since | dict.fromkeys(self._addresses, now)
+        self._absent_since = {
+            each: at for each, at in absent.items() if each not in found and now - at < _GRACE_SECONDS
+        }
+        self._addresses = list(dict.fromkeys(found))
 
     async def _connect(self, runtime: Runtime) -> None:
         if monotonic() - self._resolved_at > _IDLE_SECONDS:

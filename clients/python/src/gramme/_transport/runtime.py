@@ -21,15 +21,12 @@ from collections.abc import Awaitable, Callable, Hashable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import copy_context
 from importlib import import_module
-from typing import TYPE_CHECKING, Any, TypeVar, cast
+from typing import Any, Protocol, TypeVar, cast
 
 from gramme._clock import monotonic
 from gramme._transport.connections import AsyncioConnection, BlockingConnection, Connection
 from gramme._transport.settings import Url
 from gramme._transport.signals import Outcome, Signal, Work
-
-if TYPE_CHECKING:
-    from gramme._transport.pool import Pool
 
 T = TypeVar("T")
 
@@ -47,9 +44,13 @@ def run(work: Awaitable[T]) -> T:
     raise TypeError("the blocking client can't await anything. Use gramme.asyncio")
 
 
+class _Closable(Protocol):
+    def close(self) -> None: ...
+
+
 class Runtime(ABC):
     def __init__(self, tls: ssl.SSLContext | None, timeout: float) -> None:
-        self.pools: dict[str, Pool] = {}
+        self.pools: dict[str, _Closable] = {}
         self.is_closed = False
         self.chance = random.Random().random
         """Saves each request the system calls of the module's `chance`."""

@@ -3,22 +3,24 @@
 import json
 import re
 from base64 import b64decode
-from collections import abc, deque
+from collections import Counter, abc, defaultdict, deque
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from datetime import date, time, timedelta
 from decimal import Decimal
 from enum import Enum
-from functools import lru_cache
+from functools import partial
+from inspect import isabstract
 from types import NoneType, UnionType
-from typing import Annotated, Any, Final, Literal, TypeVar, Union, get_args, get_origin, get_type_hints
+from typing import Annotated, Any, Final, Literal, TypeVar, Union, get_args, get_origin, is_typeddict
 from uuid import UUID
 
+from gramme._values.generics import ancestors, bindings, field_hints, substituted
 from gramme._values.json_text import WRITTEN_AS_STR, dumps, fields_of, float_of
 from gramme._values.models import is_model, tree_of, with_quoted_decimals
 from gramme._values.times import iso_text, parse_duration
 
-_hints_of = lru_cache(maxsize=1_024)(get_type_hints)
 _NUMBER = re.compile(r"-?\d+(\.\d+)?([eE][-+]?\d{1,9})?")
 _ARRAYS: dict[object, type] = {
     list: list,
@@ -45,7 +47,7 @@ def build(hint: Any, found: Any, path: str = "value", strict: bool = False) -> A
         return build(float if isinstance(found, Decimal) else type(found), found, path)
     # A NewType, or the alias of a `type` statement.
     if meant := getattr(hint, "__supertype__", None) or getattr(hint, "__value__", None):
-        return build(meant, found, path, strict)
+        return build(substituted(meant, bindings(kind, arguments)), found, path, strict)
     if kind in (Annotated, Final):
         return build(arguments[0] if arguments else Any, found, path, strict)
     if is_model(kind):
@@ -59,8 +61,8 @@ def build(hint: Any, found: Any, path: str = "value", strict: bool = False) -> A
     if isinstance(found, dict) and isinstance(kind, type) and (is_dataclass(kind) or issubclass(kind, abc.Mapping)):
         return _object(kind, arguments, found, path, strict)
     if isinstance(found, list) and hasattr(kind, "_fields") and len(found) <= len(kind._fields):
-        named = zip(kind._fields, found, strict=False)
-        return kind(*(build(_hints_of(kind).get(name, Any), each, f"{path}.{name}", strict) for name, each in named))
+        named, declared = zip(kind._fields, found, strict=False), field_hints(kind, arguments)
+        return kind(*(build(declared.get(name, Any), each, f"{path}.{name}", strict) for name, each in named))
     if isinstance(found, list) and kind in _ARRAYS:
         is_fixed = kind is tuple and arguments and arguments[-1] is not ...
         hints = arguments if is_fixed else (arguments[:1] or (Any,)) * len(found)
@@ -93,13 +95,14 @@ def _left_out(found: Any, value: Any) -> int:
 
 
 def _object(kind: type, arguments: tuple[Any, ...], found: dict[str, Any], path: str, strict: bool) -> Any:
-    hints = _hints_of(kind)
+    hints = field_hints(kind, arguments)
     if not is_dataclass(kind):
-        keys, values = arguments if len(arguments) == 2 else (str, Any)
-        return {
+        keys, values = (str, Any) if is_typeddict(kind) else _entry_hints(kind, arguments)
+        entries = {
             _key(keys, name, path, strict): build(hints.get(name, values), each, f"{path}.{name}", strict)
             for name, each in found.items()
         }
+        return _mapping(kind, values, entries)
     present = [field for field in fields(kind) if field.name in found]
     built = {field: build(hints[field.name], found[field.name], f"{path}.{field.name}", strict) for field in present}
     instance = kind(**{field.name: value for field, value in built.items() if field.init})
@@ -107,6 +110,35 @@ def _object(kind: type, arguments: tuple[Any, ...], found: dict[str, Any], path:
         if not field.init:
             object.__setattr__(instance, field.name, value)
     return instance
+
+
+def _entry_hints(kind: type, arguments: tuple[Any, ...]) -> tuple[Any, Any]:
+    """Returns the types of a mapping's keys and values, which a subclass declares in its base."""
+    for owner, given in ancestors(kind, arguments):
+        if issubclass(owner, Counter) and len(given) == 1:
+            return given[0], Any  # Counts may be fractions.
+        if issubclass(owner, abc.Mapping) and len(given) == 2 and not getattr(owner, "__parameters__", ()):
+            return given[0], given[1]
+    return str, Any
+
+
+def _mapping(kind: Any, values: Any, entries: dict[Any, Any]) -> Any:
+    if kind is defaultdict:
+        return defaultdict(_factory(values), entries)
+    if kind is dict or isabstract(kind) or is_typeddict(kind):
+        return entries
+    with suppress(TypeError):  # A subclass may have a constructor that takes something else.
+        if (mapping := kind(entries)) == entries:
+            return mapping
+    return entries
+
+
+def _factory(hint: Any) -> Callable[[], Any] | None:
+    """JSON has no place for a defaultdict's factory, so it makes an empty value of the declared type."""
+    kind = _ARRAYS.get(origin := get_origin(hint) or hint, origin)
+    if not isinstance(kind, type) or kind in (Any, UnionType, Annotated):
+        return None
+    return partial(build, hint, {}) if issubclass(kind, abc.Mapping) else kind
 
 
 def _key(hint: Any, name: str, path: str, strict: bool) -> Any:

@@ -10,6 +10,7 @@ from datetime import datetime
 from decimal import Decimal
 from typing import Any
 
+from gramme._values.aliases import dump
 from gramme._values.times import parse_time
 
 
@@ -23,26 +24,12 @@ def fields_of_model(model: Any) -> dict[str, Any]:
 
 def tree_of(model: Any) -> Any:
     """Returns the model as JSON values, Decimals and times."""
-    return _paired(_dump(model, "json"), _dump(model, "python"), _unquoted)
+    return _paired(dump(model, "json"), dump(model, "python"), _unquoted)
 
 
 def with_quoted_decimals(found: Any, model: Any) -> Any:
     """Pydantic reads a number through a float, so this quotes those in `found` whose digits the model has lost."""
-    return _paired(found, _dump(model, "python"), _quoted)
-
-
-def _dump(model: Any, mode: str) -> Any:
-    fields = type(model).model_fields
-    aliases = {name: field.serialization_alias or name for name, field in fields.items()}
-    # A model can't read an alias that is only for its output.
-    by_alias = all(alias == name or fields[name].validation_alias for name, alias in aliases.items())
-    try:
-        return model.model_dump(mode=mode, by_alias=by_alias, round_trip=True)
-    except TypeError:
-        if mode == "json":
-            raise
-        # Pydantic fails on a set of models, because their dictionaries can't be hashed.
-        return {alias if by_alias else name: getattr(model, name) for name, alias in aliases.items()}
+    return _paired(found, dump(model, "python"), _quoted)
 
 
 def _unquoted(written: Any, value: Any) -> Any:

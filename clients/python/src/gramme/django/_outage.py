@@ -1,9 +1,12 @@
 from __future__ import annotations
 
 import os
+import re
 import threading
 import time
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Iterator
+from contextlib import contextmanager
+from functools import partial
 from typing import TypeVar
 from uuid import uuid4
 
@@ -17,6 +20,22 @@ _PROBE_PAUSE_SECONDS = 0.5
 _MAX_STALE_KEYS = 100_000
 
 _breakers: dict[tuple[int, StrongBucket], Breaker] = {}
+
+
+@contextmanager
+def hiding_keys(bucket: str) -> Iterator[None]:
+    """Removes keys from errors, because Django's `cache` and `cached_db` session engines put a session's id there."""
+    try:
+        yield
+    except GrammeError as error:
+        # URLs and nodes name a key after its bucket.
+        redact = partial(re.sub, rf"(?<={re.escape(bucket)}/)\S*[^\s:]", "***")
+        cause: BaseException | None = error
+        while isinstance(cause, GrammeError):
+            cause.args = (redact(str(cause)),)
+            cause.problem = {name: redact(each) if type(each) is str else each for name, each in cause.problem.items()}
+            cause = cause.__cause__ or cause.__context__
+        raise
 
 
 class Breaker:
@@ -39,16 +58,18 @@ class Breaker:
     def is_stale(self, key: str) -> bool:
         return key in self._stale
 
-    def open(self) -> Bucket[bytes]:
+    def require(self, work: Callable[[Bucket[bytes]], T]) -> T:
         """Is for calls that can't be skipped. During an outage, they raise after one attempt at each node."""
-        return (self._impatient if self._is_down else self._bucket).open()
+        with hiding_keys(self._bucket.name):
+            return work((self._impatient if self._is_down else self._bucket).open())
 
     def run(self, work: Callable[[Bucket[bytes]], T], writes: Collection[str] = ()) -> T | None:
         """Returns None if the cluster is unavailable."""
         failure = None
         if not self._is_down:
             try:
-                result = work(self._bucket.open())
+                with hiding_keys(self._bucket.name):
+                    result = work(self._bucket.open())
                 with self._mutex:
                     for key in writes:
                         self._stale.pop(key, None)
@@ -88,7 +109,8 @@ class Breaker:
     def _delete_stale(self) -> None:
         for key, mark in self._stale.copy().items():
             if self.is_stale(key):
-                self._bucket.open().delete(key)
+                with hiding_keys(self._bucket.name):
+                    self._bucket.open().delete(key)
             with self._mutex:
                 if self._stale.get(key) is mark:
                     del self._stale[key]

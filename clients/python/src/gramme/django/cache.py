@@ -1,5 +1,6 @@
 """A cache for Django: `"BACKEND": "gramme.django.cache.GrammeCache"`."""
 
+import math
 import pickle
 from collections.abc import Iterable, Mapping, Sequence
 from hashlib import sha256
@@ -10,14 +11,17 @@ from asgiref.sync import sync_to_async
 from django.core.cache.backends.base import DEFAULT_TIMEOUT, BaseCache
 
 from gramme import Bucket, Change, ConditionFailedError, GrammeError, RequestFailedError, Ttl
-from gramme._arguments import MAX_TTL_SECONDS
+from gramme._arguments import MAX_TTL_SECONDS, seconds
 from gramme._errors import log
-from gramme.django._outage import Breaker
+from gramme._transport.runtime import run
+from gramme._values.times import parse_time
+from gramme.django._outage import Breaker, hiding_keys
 from gramme.django._settings import client_options, shared_bucket
 
 _TIMEOUT_SECONDS = 2
 """A cache that is slower is of no use."""
 _MAX_PLAIN_KEY = 250
+_CLOCK_ERROR_SECONDS = 0.5
 
 
 class GrammeCache(BaseCache):
@@ -42,7 +46,7 @@ class GrammeCache(BaseCache):
                 if data is not None:
                     found[key] = pickle.loads(data) if data.startswith(pickle.PROTO) else int(data)
             except Exception as error:  # After a release has changed a class, unpickling can raise anything.
-                log.warning("the cache entry %s can't be read, and is deleted: %r", named[key], error)
+                log.warning("an entry of the cache in %s can't be read, and is deleted: %r", self._bucket.name, error)
                 self._discard(named[key])  # It would keep `get_or_set` from adding a new one.
         return found
 
@@ -82,15 +86,15 @@ class GrammeCache(BaseCache):
         if not (ttl := self._ttl(timeout)):
             return self.delete(key, version)
         name = self._fresh_name(key, version)
-        # A renewal could not shorten the time.
-        return bool(self._breaker.run(lambda bucket: bucket.update(name, lambda data: data, ttl)))
+        return bool(self._breaker.run(lambda bucket: _touch(bucket, name, ttl)))
 
     def incr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
         if not isinstance(delta, int):
             raise TypeError(f"delta must be an integer, not {delta!r}")
+        name = self._fresh_name(key, version)
         change = Change(only_if={"": {"atLeast": -(2**64)}}, increment={"": int(delta)})
         try:
-            return int(self._breaker.open().patch_and_get(self._fresh_name(key, version), change))
+            return int(self._breaker.require(lambda bucket: bucket.patch_and_get(name, change)))
         except (ConditionFailedError, RequestFailedError) as error:
             if error.status not in (409, 412):
                 raise
@@ -98,15 +102,15 @@ class GrammeCache(BaseCache):
 
     def delete(self, key: Any, version: int | None = None) -> bool:
         """Is tried even during an outage, and raises if it fails, because the entry would stay."""
-        return self._breaker.open().delete(self._name(key, version), xx=True)
+        return self._breaker.require(lambda bucket: bucket.delete(self._name(key, version), xx=True))
 
     def delete_many(self, keys: Iterable[Any], version: int | None = None) -> None:
         if names := [self._name(key, version) for key in keys]:
-            self._breaker.open().mdelete(names)
+            self._breaker.require(lambda bucket: bucket.mdelete(names))
 
     def clear(self) -> None:
         """Deletes the entries with this cache's KEY_PREFIX."""
-        self._breaker.open().delete_range(prefix=self._namespace)
+        self._breaker.require(lambda bucket: bucket.delete_range(prefix=self._namespace))
 
     async def aincr(self, key: Any, delta: int = 1, version: int | None = None) -> int:
         # The inherited method reads and writes back, which is not atomic.
@@ -146,10 +150,11 @@ class GrammeCache(BaseCache):
 
     def _ttl(self, timeout: Any) -> Ttl | None:
         """Returns None for an entry that expires at once."""
-        seconds: float | None = self.default_timeout if timeout is DEFAULT_TIMEOUT else timeout
-        if seconds is None or seconds > MAX_TTL_SECONDS:
+        given = self.default_timeout if timeout is DEFAULT_TIMEOUT else timeout
+        # Django's RedisCache also takes a Decimal, or the text of an environment variable.
+        if given is None or (time := float(given)) > MAX_TTL_SECONDS:
             return "never"
-        return max(1, seconds) if seconds > 0 else None
+        return max(1, time) if time > 0 else None
 
     def _set(self, name: str, data: bytes, ttl: Ttl | None) -> bool:
         if not ttl:
@@ -163,13 +168,29 @@ class GrammeCache(BaseCache):
         return bool(self._breaker.run(lambda bucket: bucket.delete(name), [name]))
 
 
+def _touch(bucket: Bucket[bytes], name: str, ttl: Ttl) -> bool:
+    """A renewal sends no value, but can only postpone an expiry. Any other change must write the value again."""
+    keyspace = bucket._keyspace
+    if ttl == "never":
+        if bucket.ttl(name) == math.inf:
+            return True
+    elif renewed := run(keyspace.try_send(keyspace.transport.call(), keyspace.renewal(name, ttl))):
+        latest = keyspace.transport.nodes.clock.now() + math.ceil(seconds("timeout", ttl)) + _CLOCK_ERROR_SECONDS
+        if (expires := renewed.headers.get("gramme-expires")) and parse_time(expires).timestamp() <= latest:
+            return True
+    else:
+        return False
+    return bucket.update(name, lambda data: data, ttl) is not None
+
+
 def _encode(value: Any) -> bytes:
     return b"%d" % value if type(value) is int and abs(value) <= 2**64 else pickle.dumps(value, protocol=5)
 
 
 def _store(bucket: Bucket[bytes], name: str, data: bytes, ttl: Ttl, *, nx: bool = False) -> bool:
     try:
-        return bucket.set(name, data, ttl, nx=nx, blind=True)
+        with hiding_keys(bucket._keyspace.bucket):
+            return bucket.set(name, data, ttl, nx=nx, blind=True)
     except GrammeError as error:
         if error.status != 413:
             raise

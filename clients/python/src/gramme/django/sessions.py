@@ -33,7 +33,7 @@ class SessionStore(SessionBase):
         elif must_create:
             if not self._sessions.create(self.session_key, attributes):
                 raise CreateError
-        elif not self._sessions.save(self.session_key, attributes, self._original):
+        elif self._sessions.save(self.session_key, attributes, self._original) is None:
             raise UpdateError
         self._original = Original(self.encode(attributes))
 
