@@ -55,11 +55,30 @@ record Encoding(Charset charset, int markBytes) {
             even |= first[i] == 0 && i % 2 == 0;
             odd |= first[i] == 0 && i % 2 == 1;
         }
-        if (even && odd) {
-            throw new IOException(
-                    "the input is not text, because it contains zero bytes. If it is text, name its encoding with"
-                            + " --encoding");
+        if (!even && !odd) {
+            return null;
         }
-        return even ? StandardCharsets.UTF_16BE : odd ? StandardCharsets.UTF_16LE : null;
+        Charset utf16 = even ? StandardCharsets.UTF_16BE : StandardCharsets.UTF_16LE;
+        if ((even && odd) || hasStrayZeros(first, utf16)) {
+            String bytes = new String(first, StandardCharsets.ISO_8859_1);
+            long line = bytes.substring(0, bytes.indexOf(0) + 1).lines().count();
+            throw new IOException("line " + line + " has a NUL byte (0x00), so the input is damaged or is not text."
+                    + " Remove such bytes with: tr -d '\\000' < FILE. To keep them, or if the text is UTF-16, name its"
+                    + " encoding with --encoding");
+        }
+        return utf16;
+    }
+
+    /** Whether the bytes make more sense as text of one byte per letter, in which a few zeros lie on one side by chance. */
+    private static boolean hasStrayZeros(byte[] first, Charset utf16) {
+        String bytes = new String(first, StandardCharsets.ISO_8859_1);
+        if (bytes.lines().count() > 2 && new String(first, utf16).lines().count() == 1) {
+            return true;
+        }
+        // UTF-16 with few zeros is in another script, whose bytes are control characters or invalid in UTF-8.
+        String text = new String(first, StandardCharsets.UTF_8);
+        return 4 * bytes.chars().filter(each -> each == 0).count() <= first.length
+                && text.chars().limit(text.length() - 1L).noneMatch(each -> each == '\ufffd')
+                && text.chars().allMatch(each -> each >= ' ' || "\0\t\r\n".indexOf(each) >= 0);
     }
 }

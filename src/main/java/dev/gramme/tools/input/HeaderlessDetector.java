@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -14,6 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the delimiter of a table whose columns are named by {@code --columns}, or else by their numbers. */
 final class HeaderlessDetector {
+    /** Such as {@code -1.234,50 €}. */
+    private static final Pattern DECIMAL =
+            Pattern.compile("[-+\\p{Sc}\\h]*\\d[\\d.\\h]*,\\d+([eE][-+]?\\d+)?\\h*(\\p{Sc}|%|\\h\\p{L}{1,3})?");
+
+    /** Such as {@code Lee, Ann}. */
+    private static final Pattern PROSE = Pattern.compile("[^,]*[\\p{L}.](?:, [^,]++)++");
+
     private final String name;
     private final KeyFields fields;
     private final InputLayout.Options options;
@@ -36,7 +45,10 @@ final class HeaderlessDetector {
     InputLayout decide(Text text, InputFormat inputFormat, @Nullable Character given, long above) throws IOException {
         long skipped = above + Objects.requireNonNullElse(options.header(), 0);
         String usual = inputFormat == InputFormat.TSV ? "\t" : CsvLayoutDetector.DELIMITERS;
-        Shape shape = bestShape(text, given == null ? usual : given.toString(), skipped);
+        List<Shape> shapes = shapes(text, given == null ? usual : given.toString(), skipped);
+        Shape shape = shapes.isEmpty()
+                ? new Shape(given == null ? usual.charAt(0) : given, 1, 0)
+                : best(shapes, text, skipped);
         List<String> names = options.columns().isEmpty() ? numbers(1, shape.width) : options.columns();
         for (String wanted : List.of(fields.key(), fields.sort() instanceof String sort ? sort : fields.key())) {
             if (CsvRows.indexOf(names, wanted) < 0) {
@@ -56,7 +68,17 @@ final class HeaderlessDetector {
                 names,
                 JsonSource.PLAIN,
                 "a table with " + CsvLayoutDetector.nameOf(shape.delimiter)
-                        + " between its columns and no header; all cells are stored as strings");
+                        + " between its columns and no header; all cells are stored as strings" + doubt(shape, shapes));
+    }
+
+    /** Names a delimiter that splits the rows as evenly, but was ruled out by the number of names. */
+    private static String doubt(Shape chosen, List<Shape> all) {
+        return all.stream()
+                .filter(other -> other.delimiter != chosen.delimiter && other.rows >= chosen.rows)
+                .findFirst()
+                .map(other -> ". If it has " + CsvLayoutDetector.nameOf(other.delimiter)
+                        + " between them instead, use --delimiter")
+                .orElse("");
     }
 
     private void refuseTitle(List<Row> rows, long above) throws IOException {
@@ -68,13 +90,17 @@ final class HeaderlessDetector {
         }
     }
 
-    private Shape bestShape(Text text, String delimiters, long skipped) throws IOException {
-        List<Shape> all = delimiters
+    /** Returns the delimiters that give several columns, beginning with the one that fits most rows. */
+    private List<Shape> shapes(Text text, String delimiters, long skipped) {
+        return delimiters
                 .chars()
                 .mapToObj(delimiter -> shapeOf(text, (char) delimiter, skipped))
                 .filter(shape -> shape.width > 1)
                 .sorted(Comparator.comparingLong(Shape::rows).reversed())
                 .toList();
+    }
+
+    private Shape best(List<Shape> all, Text text, long skipped) throws IOException {
         List<Shape> named = all.stream()
                 .filter(shape -> shape.width == options.columns().size())
                 .toList();
@@ -85,25 +111,60 @@ final class HeaderlessDetector {
         if (shapes.size() > 1 && shapes.get(1).rows >= CsvLayoutDetector.MIN_RIVAL_SHARE * shapes.get(0).rows) {
             throw CsvLayoutDetector.ambiguous(name, shapes.get(0).delimiter, shapes.get(1).delimiter);
         }
-        return shapes.isEmpty() ? new Shape(delimiters.charAt(0), 1, 0) : shapes.getFirst();
+        return shapes.getFirst();
     }
 
     /**
      * Whether {@code other} may be right although only {@code named} fits the number of names, which the user may have
-     * miscounted. Ordinary tables show one of these signs: a cell may hold a list, and a key may be a decimal.
+     * miscounted. Lists in cells and bars in keys are ordinary, so they are no reason to think so.
      */
     private boolean rivals(Shape other, Shape named, Text text, long skipped) {
-        long inFirstCell = CsvLayoutDetector.rows(text, named.delimiter, options.quotes(), skipped).stream()
-                .filter(row -> row.cells().stream()
-                        .limit(1)
-                        .anyMatch(cell -> cell != null && cell.indexOf(other.delimiter) >= 0))
-                .count();
-        boolean comesFirst = 2 * inFirstCell > named.rows;
+        List<Row> asNamed = CsvLayoutDetector.rows(text, named.delimiter, options.quotes(), skipped);
+        List<Row> asOther = CsvLayoutDetector.rows(text, other.delimiter, options.quotes(), skipped);
+        Predicate<String> hasOther = cell -> cell.indexOf(other.delimiter) >= 0;
+        boolean hasCommas = named.delimiter == ',';
+        boolean comesFirst = holdsForMost(asNamed, 0, hasOther);
         boolean isWider = other.width > named.width;
-        boolean isRarerInText = named.delimiter == ',';
-        boolean isSteadier = named.rows < CsvLayoutDetector.MIN_RIVAL_SHARE * other.rows;
-        return Stream.of(comesFirst, isWider, isRarerInText, isSteadier)
-                        .filter(sign -> sign)
+        boolean isSteadier = named.rows < CsvLayoutDetector.MIN_RIVAL_SHARE * other.rows && !options.emptyValues();
+        if ((isSteadier && (hasCommas || comesFirst || isWider)) || (hasCommas && explainsCommas(asOther, DECIMAL))) {
+            return true;
+        }
+        if (other.delimiter == '|') {
+            return false;
+        }
+        if (!hasCommas) {
+            return comesFirst && isWider && !(other.delimiter == ',' && explainsCommas(asNamed, DECIMAL, PROSE));
+        }
+        return holdsForMost(asNamed, CsvRows.indexOf(options.columns(), fields.key()), hasOther)
+                || holdsForMost(asNamed, 0, cell -> mixesNumbersAndText(cell, other.delimiter))
+                || (isWider && explainsCommas(asOther, DECIMAL, PROSE));
+    }
+
+    private static boolean holdsForMost(List<Row> rows, int column, Predicate<String> test) {
+        long count = rows.stream()
+                .filter(row -> column >= 0
+                        && column < row.cells().size()
+                        && row.cells().get(column) instanceof String cell
+                        && test.test(cell))
+                .count();
+        return 2 * count > rows.size();
+    }
+
+    /** Whether each cell with a comma has one of these forms. */
+    private static boolean explainsCommas(List<Row> rows, Pattern... forms) {
+        return rows.stream()
+                .flatMap(row -> row.names().stream())
+                .filter(cell -> cell.contains(","))
+                .allMatch(cell ->
+                        Stream.of(forms).anyMatch(form -> form.matcher(cell).matches()));
+    }
+
+    /** The elements of a list are of one kind, whereas the cells of a row often are not. */
+    private static boolean mixesNumbersAndText(String cell, char delimiter) {
+        return Pattern.compile(Pattern.quote(String.valueOf(delimiter)))
+                        .splitAsStream(cell)
+                        .map(part -> part.strip().matches("\\d+"))
+                        .distinct()
                         .count()
                 > 1;
     }

@@ -171,8 +171,9 @@ public record InputLayout(
             }
             return token == JsonToken.START_OBJECT && parser.nextToken() != null
                     || token == JsonToken.END_ARRAY && parser.nextToken() == null;
-        } catch (IOException notJson) {
-            return false;
+        } catch (IOException invalid) {
+            // The parser reads a field's name together with its value, which may be NaN.
+            return head.matches("(?s)[\\s\\[]*+\\{\\s*+\"[^\"]*+\"\\s*+:.*");
         }
     }
 

@@ -13,6 +13,8 @@ import java.io.StringWriter;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,13 @@ final class JsonKeyValue {
     private static final String NO_RECORD = "not an object with a \"key\" and a \"value\". To store each object as a"
             + " value, name the field with its key in --key-field. If the names of its fields are the keys, convert the"
             + " file with: jq -c 'to_entries[]' FILE";
+
+    /** Python's json module writes NaN and Infinity. */
+    private static final Pattern NOT_FINITE = Pattern.compile("Non-standard token '([^']*)'");
+
+    /** The parts of Jackson's messages that name its Java settings. */
+    private static final Pattern FOR_PROGRAMMERS =
+            Pattern.compile(": enable `.*| \\(consider enabling .*|Source: REDACTED \\([^)]*\\); ");
 
     static final String DYNAMODB = "If the file comes from DynamoDB, import it into a table with --table";
 
@@ -122,11 +131,18 @@ final class JsonKeyValue {
         return text.toString();
     }
 
-    /** Returns the first line of Jackson's message. The others describe positions in its buffer. */
+    /** Words the first line of Jackson's message for users. The others describe positions in its buffer. */
     static String firstLine(Exception e) {
         if (e instanceof StreamConstraintsException limit) {
             return "the JSON " + JsonLimits.describe(limit);
         }
-        return String.valueOf(e.getMessage()).lines().findFirst().orElse("can't be read");
+        String message = String.valueOf(e.getMessage()).lines().findFirst().orElse("can't be read");
+        Matcher number = NOT_FINITE.matcher(message);
+        if (number.lookingAt()) {
+            return number.group(1) + " is not a number in JSON. Replace it with null, or put it in quotes";
+        }
+        return message.contains("ALLOW_COMMENTS")
+                ? "JSON has no comments. Remove the one that begins here"
+                : FOR_PROGRAMMERS.matcher(message).replaceAll("");
     }
 }

@@ -114,6 +114,33 @@ class ImportWholeRowsTest {
     }
 
     @ParameterizedTest
+    @CsvSource(delimiter = '!', textBlock = """
+        auth0|5f7c,Ann,Oslo                         ! id,n,t ! auth0|5f7c
+        samlp|shop|ann,Ann                          ! id,n   ! samlp|shop|ann
+        samlp|shop|ann;Ann                          ! id,n   ! samlp|shop|ann
+        1,Mozilla/5.0 (Windows NT 10.0; Win64; x64) ! id,n   ! 1
+        Mozilla/5.0 (X11; Ubuntu; Linux x86_64),1   ! n,id   ! 1
+        1,red;green;blue                            ! id,n   ! 1
+        1, red;green;blue                           ! id,n   ! 1
+        1,10.0.0.1;10.0.0.2;10.0.0.3                ! id,n   ! 1
+        red;green;blue,1                            ! n,id   ! 1
+        Lee, Ann, Jr;1                              ! n,id   ! 1
+        """)
+    void named_columns_that_fit_are_taken_although_the_cells_have_other_delimiters(
+            String row, String names, String key) {
+        Run run = runImport(row, "--key-field id --columns " + names);
+
+        assertThat(written()).as(run.err()).singleElement().asString().startsWith(key + "={");
+        assertThat(run.err()).contains("instead, use --delimiter");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{\"id\":+1}", "{\"id\":1]", "[{\"id\":[1", "{\"id\":1,\u001e\"n\":2}", "{\"id\":+INF}"})
+    void invalid_json_is_explained_without_the_settings_of_the_parser(String json) {
+        assertThat(runImport(json, "--key-field id").err()).contains("line 1").doesNotContain("Feature");
+    }
+
+    @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         who,n\\na,1          | --key-field id                | has no column 'id'
         id,n\\na,1           | --key-field id --sort-field x | Give --sort-field a name
@@ -126,6 +153,16 @@ class ImportWholeRowsTest {
         1;Ann;12,50          | --key-field a --columns a,b   | Use --delimiter
         12,50;Ann;1          | --key-field a --columns a,b   | Use --delimiter
         1;red,green,blue     | --key-field a --columns a,b,c | Use --delimiter
+        52,52;13,40          | --key-field a --columns a,b,c | Use --delimiter
+        -1.234,50 €;Ann;1    | --key-field a --columns a,b   | Use --delimiter
+        Lee, Ann;Oslo;1      | --key-field a --columns a,b   | Use --delimiter
+        1;Ann;red,green      | --key-field b --columns a,b   | Use --delimiter
+        {"n":NaN,"id":1}     | --key-field id                | line 1: NaN is not a number in JSON. Replace it with null
+        [{"id":1,\\n"n":-Infinity}] | --key-field id         | line 2: -Infinity is not a number in JSON
+        {"id":1 /* one */}   | --key-field id                | JSON has no comments
+        id,n\\na,x\0y\\nb,2   | --key-field id                | line 2 has a NUL byte (0x00)
+        id,n\\nb,2\\nab,x\0y  | --key-field id                | line 3 has a NUL byte (0x00)
+        id,n\\na,x\0\0y       | --key-field id                | line 2 has a NUL byte (0x00)
         1,Ann,red;green      | --key-field a --columns a,b   | Use --delimiter
         7,Ann,x              | --key-field a --columns a,b   | has a value in column 3
         7,Ann                | --key-field a --columns a,a   | a different name
