@@ -1,5 +1,6 @@
 package dev.gramme.cli.migration;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.MigrationResult;
 import dev.gramme.model.table.Item;
@@ -8,6 +9,7 @@ import dev.gramme.model.table.Table;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.migration.CopyPosition;
 import dev.gramme.protocol.migration.LiveCopy;
+import dev.gramme.protocol.migration.TableRepair;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.rest.LeasedPosition;
 import dev.gramme.tools.rest.RestClient;
@@ -16,6 +18,7 @@ import dev.gramme.tools.table.NamedBucket;
 import dev.gramme.tools.table.SourceTable;
 import dev.gramme.tools.table.TableClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +33,7 @@ final class LiveMigration implements LiveCopy.Effects {
     private static final long MIN_ROUND_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int STALE_SECONDS = 3;
+    private static final int TARGET_PAGE_ITEMS = 250;
 
     private final ProgressLine line = new ProgressLine();
     private final SourceTable source;
@@ -50,12 +54,12 @@ final class LiveMigration implements LiveCopy.Effects {
         this.saved = saved;
     }
 
-    MigrationResult run(boolean verifies) throws IOException, InterruptedException {
+    MigrationResult run(boolean finishes, boolean verifies) throws IOException, InterruptedException {
         try {
-            CopyPosition end = follow();
+            CopyPosition end = follow(finishes);
             mayBeWriting = false;
             Comparison comparison = new Comparison(table, target);
-            long records = verifies ? compare(comparison, end) : end.scanned() + end.records();
+            long records = verifies ? compare(comparison) : end.scanned() + end.records();
             return comparison.result(end.stream(), Instant.ofEpochMilli(end.listedMillis()), records);
         } finally {
             line.clear();
@@ -66,7 +70,7 @@ final class LiveMigration implements LiveCopy.Effects {
         }
     }
 
-    private CopyPosition follow() throws IOException, InterruptedException {
+    private CopyPosition follow(boolean finishes) throws IOException, InterruptedException {
         // This copy may have stood by for a long time.
         requireTarget();
         CopyPosition start = saved.read().isEmpty()
@@ -85,28 +89,60 @@ final class LiveMigration implements LiveCopy.Effects {
         }
         save(start);
         mayBeWriting = true;
+        TableRepair repair = newRepair();
         for (boolean hasAnnounced = false; ; ) {
             long beganNanos = System.nanoTime();
-            copy.round();
+            if (finishes) {
+                copy.finishingRound(repair);
+            } else {
+                copy.round();
+            }
             requireTarget();
             if (copy.position().isFinished()) {
-                line.end("the source's stream has ended, and all its changes are applied");
+                line.end(
+                        finishes
+                                ? "the table has all writes of the source"
+                                : "the source's stream has ended, and all its changes are applied");
                 return copy.position();
             }
             if (copy.position().segments().isEmpty() && !hasAnnounced) {
                 hasAnnounced = true;
-                line.end(
-                        "all items are copied. Once the lag is small, stop the writers and then disable the source's stream");
+                line.end("all items are copied. "
+                        + (finishes
+                                ? "They are compared once the source's writers and its TTL have been quiet for a few seconds"
+                                : nextStep(source.describe().path(Table.DESCRIPTION))));
             }
             show(describe(copy, description.at("/Table/ItemCount").asLong()));
             TimeUnit.NANOSECONDS.sleep(beganNanos + MIN_ROUND_NANOS - System.nanoTime());
         }
     }
 
+    private TableRepair newRepair() {
+        List<String> keyNames = table.key().names();
+        return new TableRepair(
+                source,
+                new SourceTable(target, keyNames, TARGET_PAGE_ITEMS, used -> {}),
+                () -> target.count(Long.MAX_VALUE, count -> show(count + " items of the table counted")),
+                keyNames,
+                this,
+                compared -> {
+                    requireTarget();
+                    show(compared + " items compared");
+                });
+    }
+
+    static String nextStep(JsonNode source) {
+        return TableDescription.isGlobal(source)
+                ? "The source is a global table, whose stream stays enabled. Once the lag is small, stop the writers"
+                        + " in all regions, interrupt this command, and run it again with --finish"
+                : "Once the lag is small, stop the writers and then disable the source's stream";
+    }
+
     /** The writes name the table, so they would go on into a new one, which lacks the items copied so far. */
-    private void requireTarget() throws IOException {
+    private void requireTarget() {
         if (isTargetDeleted.getAsBoolean()) {
-            throw new IOException("table " + table.name() + " was deleted during the import");
+            String message = "table " + table.name() + " was deleted during the import";
+            throw new UncheckedIOException(message, new IOException(message));
         }
     }
 
@@ -126,8 +162,8 @@ final class LiveMigration implements LiveCopy.Effects {
     }
 
     /** Returns the number of the source's items. */
-    private long compare(Comparison comparison, CopyPosition end) {
-        SortedMap<Integer, Item> segments = CopyPosition.first(end.stream(), 0).segments();
+    private long compare(Comparison comparison) {
+        SortedMap<Integer, Item> segments = CopyPosition.allSegments();
         long compared = 0;
         while (!segments.isEmpty()) {
             show(compared + " items compared");

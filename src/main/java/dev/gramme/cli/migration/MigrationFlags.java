@@ -82,7 +82,7 @@ public final class MigrationFlags {
         }
         ObjectNode request = description == null
                 ? TableDescription.toRequest(
-                        follow.open(giveUp).describe().withObjectProperty(Table.DESCRIPTION), table)
+                        follow.open(giveUp, laterWarning -> {}).describe().withObjectProperty(Table.DESCRIPTION), table)
                 : TableDescription.toRequest(Input.of(new Address(description.toString()), new LocationFlags()), table);
         try {
             TableClient.at(nodes, table, () -> Retries.within(giveUp)).call("CreateTable", request);
@@ -107,10 +107,10 @@ public final class MigrationFlags {
         Table table = Objects.requireNonNull(target.table());
         try {
             if (folder == null) {
-                SourceTable source = follow.open(giveUp);
+                SourceTable source = follow.open(giveUp, warning -> System.err.println("gramme: warning: " + warning));
                 try (LeasedPosition saved =
                         LeasedPosition.acquire(nodes, SavedPosition.BUCKET, target.bucket() + "/follow", giveUp)) {
-                    return new LiveMigration(source, target, nodes, saved, giveUp).run(verify);
+                    return new LiveMigration(source, target, nodes, saved, giveUp).run(follow.finishes(), verify);
                 }
             }
             TableClient client = TableClient.at(nodes, table.name(), () -> Retries.within(giveUp));
@@ -120,6 +120,9 @@ public final class MigrationFlags {
                     : migration.apply(new SavedPosition(nodes, target.bucket(), giveUp), restarts);
         } catch (RequestFailedException e) {
             throw new IOException(e.getMessage() + "\nRun the same command again to continue", e);
+        } catch (TableClient.RefusedException e) {
+            throw new IOException(
+                    e.getMessage() + "\nOnce that is corrected, run the same command again to continue", e);
         } catch (LiveCopy.UnsafeException | Refusal e) {
             throw new IOException("can't import into table " + table.name() + ": " + e.getMessage(), e);
         }

@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Implements {@code --create-from}: turns the output of {@code aws dynamodb describe-table} into a CreateTable request
- * with the same keys, indexes and capacity.
+ * with the same keys, indexes and capacity. {@code --follow} also reads its source's description here.
  */
 final class TableDescription {
     private TableDescription() {}
@@ -33,10 +33,24 @@ final class TableDescription {
         return toRequest(table, name);
     }
 
+    private static boolean isOnDemand(JsonNode table) {
+        return table.at("/ProvisionedThroughput/ReadCapacityUnits").asLong() == 0
+                || table.at("/BillingModeSummary/BillingMode").asText().equals("PAY_PER_REQUEST");
+    }
+
+    /** Returns the read units per second above which the table throttles; 0 if it has no limit. */
+    static long readCapacity(JsonNode table) {
+        String limit = isOnDemand(table)
+                ? "/OnDemandThroughput/MaxReadRequestUnits"
+                : "/ProvisionedThroughput/ReadCapacityUnits";
+        return Math.max(0, table.at(limit).asLong());
+    }
+
+    static boolean isGlobal(JsonNode table) {
+        return !table.path("Replicas").isEmpty() || table.hasNonNull("GlobalTableVersion");
+    }
+
     static ObjectNode toRequest(ObjectNode table, String name) {
-        boolean isOnDemand =
-                table.at("/ProvisionedThroughput/ReadCapacityUnits").asLong() == 0
-                        || table.at("/BillingModeSummary/BillingMode").asText().equals("PAY_PER_REQUEST");
         ObjectNode request = table.deepCopy()
                 .retain(
                         "KeySchema",
@@ -45,7 +59,7 @@ final class TableDescription {
                         Table.LOCAL_INDEXES,
                         Table.GLOBAL_INDEXES);
         request.removeIf(member -> member.isArray() && member.isEmpty());
-        if (isOnDemand) {
+        if (isOnDemand(table)) {
             request.path(Table.GLOBAL_INDEXES).forEach(index -> ((ObjectNode) index).remove("ProvisionedThroughput"));
             request.put("BillingMode", "PAY_PER_REQUEST").remove("ProvisionedThroughput");
         }

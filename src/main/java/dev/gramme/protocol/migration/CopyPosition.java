@@ -11,7 +11,8 @@ import java.util.stream.IntStream;
  *
  * @param stream the ARN of the source's stream
  * @param listedMillis when the shards were last listed. Any shard that is unknown is younger
- * @param hasStreamEnded whether the stream is disabled, and all its records are applied
+ * @param hasStreamEnded whether the stream is disabled and all its records are applied, or a {@link TableRepair} has
+ *     made them unnecessary
  * @param shards by their ids
  * @param segments the last key of each unfinished segment of the Scan; {@link Item#EMPTY} at its beginning
  * @param scanned how many items the Scan has copied
@@ -43,9 +44,19 @@ public record CopyPosition(
 
     /** The stream must be enabled by now. */
     public static CopyPosition first(String stream, long nowMillis) {
+        return new CopyPosition(stream, nowMillis, false, new TreeMap<>(), allSegments(), 0, 0);
+    }
+
+    /** Returns the segments of a Scan that has not begun. */
+    public static SortedMap<Integer, Item> allSegments() {
         SortedMap<Integer, Item> segments = new TreeMap<>();
         IntStream.range(0, SEGMENTS).forEach(segment -> segments.put(segment, Item.EMPTY));
-        return new CopyPosition(stream, nowMillis, false, new TreeMap<>(), segments, 0, 0);
+        return segments;
+    }
+
+    /** The end of a copy that has all writes until {@code asOfMillis}. */
+    CopyPosition finished(long asOfMillis) {
+        return new CopyPosition(stream, asOfMillis, true, new TreeMap<>(), new TreeMap<>(), scanned, records);
     }
 
     public boolean isFinished() {

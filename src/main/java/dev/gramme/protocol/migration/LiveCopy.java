@@ -4,12 +4,10 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.ItemChange;
 import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Table;
-import dev.gramme.protocol.migration.CopyPosition.InShard;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -20,8 +18,8 @@ import java.util.stream.IntStream;
 public final class LiveCopy {
     private static final int BATCH_ITEMS = 25;
 
-    /** New shards normally follow the end of their parent, which causes a listing at once. */
-    private static final long LIST_EVERY_MILLIS = 5_000;
+    /** Several times as long as a write usually takes to reach the other regions of a global table. */
+    private static final long QUIET_MILLIS = 5_000;
 
     /** Beyond this lag the Scan leaves all capacity to the stream, whose records expire. */
     private static final long MAX_LAG_FOR_SCAN_MILLIS = TimeUnit.HOURS.toMillis(1);
@@ -33,6 +31,10 @@ public final class LiveCopy {
         /** Runs the tasks, perhaps concurrently, and returns or throws only when none is running. */
         void runAll(List<Runnable> tasks);
 
+        default <T> void forEach(List<T> all, Consumer<T> task) {
+            runAll(all.stream().<Runnable>map(each -> () -> task.accept(each)).toList());
+        }
+
         /** Writes to the target. Tasks call it concurrently. */
         void write(List<ItemChange> changes);
 
@@ -40,30 +42,34 @@ public final class LiveCopy {
     }
 
     /** The copy could lose writes if it went on. The message is for the user. */
-    public static final class UnsafeException extends RuntimeException {
+    public static class UnsafeException extends RuntimeException {
         UnsafeException(String message) {
             super(message);
+        }
+    }
+
+    /** The stream can no longer complete the copy, but a {@link TableRepair} can. */
+    static final class MissedChangesException extends UnsafeException {
+        MissedChangesException(String reason) {
+            super(reason + ". Stop the writers and add --finish, which compares all items. Or delete the table in this"
+                    + " cluster, and start over");
         }
     }
 
     private final LiveSource source;
     private final List<String> keyNames;
     private final Effects effects;
-    private final SortedMap<String, ShardCursor> cursors = new TreeMap<>();
+    private final StreamCursor stream;
     private CopyPosition position;
-    private Set<String> listed = Set.of();
-    private long listedMillis;
-    private boolean mustList = true;
-    private boolean areAllShardsKnown;
-    private long lagMillis;
+    private long changedMillis;
 
     public LiveCopy(LiveSource source, List<String> keyNames, Effects effects, CopyPosition position) {
         this.source = source;
         this.keyNames = keyNames;
         this.effects = effects;
         this.position = position;
-        this.listedMillis = position.listedMillis();
-        position.shards().forEach((id, at) -> cursors.put(id, new ShardCursor(id, at)));
+        this.stream = new StreamCursor(source, effects, position);
+        this.changedMillis = effects.wallMillis();
         requireSameStream();
     }
 
@@ -91,7 +97,7 @@ public final class LiveCopy {
         }
     }
 
-    static UnsafeException mustStartOver(String reason) {
+    private static UnsafeException mustStartOver(String reason) {
         return new UnsafeException(reason + ". Delete the table in this cluster, and start over");
     }
 
@@ -101,88 +107,82 @@ public final class LiveCopy {
 
     /** The age of the last round's newest record in the shard that is furthest behind; 0 if it found none. */
     public long lagMillis() {
-        return lagMillis;
+        return position.hasStreamEnded() ? 0 : stream.lagMillis();
     }
 
     /** Each step ends before the next begins, or a stale page of the Scan could overwrite a newer item. */
     public void round() {
-        lagMillis = 0;
         List<Item> changed = position.hasStreamEnded() ? List.of() : readStream();
-        forEach(batches(changed.stream().distinct().toList()), this::copy);
+        effects.forEach(
+                batches(changed.stream().distinct().toList()), keys -> effects.write(read(source, keyNames, keys)));
+        if (!changed.isEmpty()) {
+            changedMillis = effects.wallMillis();
+        }
         boolean hasEnded = position.hasStreamEnded();
-        if (!hasEnded && areAllShardsKnown && open().isEmpty()) {
+        if (!hasEnded && stream.hasEnded()) {
             requireSameStream();
             hasEnded = true;
         }
 
         SortedMap<Integer, Item> segments = new TreeMap<>(position.segments());
-        List<ItemChange> scanned =
-                lagMillis > MAX_LAG_FOR_SCAN_MILLIS ? List.of() : scan(source, keyNames, effects, segments);
-        forEach(batches(scanned), effects::write);
+        boolean mayScan = hasEnded || lagMillis() <= MAX_LAG_FOR_SCAN_MILLIS;
+        List<ItemChange> scanned = mayScan ? scan(source, keyNames, effects, segments) : List.of();
+        effects.forEach(batches(scanned), effects::write);
 
-        SortedMap<String, InShard> shards = new TreeMap<>();
-        cursors.forEach((id, cursor) -> shards.put(id, cursor.position()));
         position = new CopyPosition(
                 position.stream(),
-                listedMillis,
+                stream.listedMillis(),
                 hasEnded,
-                shards,
+                stream.positions(),
                 segments,
                 position.scanned() + scanned.size(),
                 position.records() + changed.size());
         effects.save(position);
     }
 
-    /** Reads a page of each open shard, and returns the keys of its records. */
+    /**
+     * Takes the place of {@link #round} once the user says that the writers have stopped. It follows the stream until
+     * that is quiet, and then lets {@code repair} end the copy.
+     */
+    public void finishingRound(TableRepair repair) {
+        try {
+            round();
+            boolean isQuiet = effects.wallMillis() - changedMillis >= QUIET_MILLIS;
+            if (position.isFinished() || !position.segments().isEmpty() || !isQuiet) {
+                return;
+            }
+        } catch (MissedChangesException e) {
+            // The repair needs no stream. The saved position still shows the gap, in case it is interrupted.
+        }
+        // The repair deletes whatever the source lacks, so that must be the very table that was copied.
+        if (!requireSameStream()) {
+            throw new UnsafeException("the source does not name the stream " + position.stream()
+                    + ", so it may be another table, and --finish would delete the wrong items. Name the source with"
+                    + " which the import began, or delete the table in this cluster and start over");
+        }
+        long beganMillis = effects.wallMillis();
+        repair.run();
+        position = position.finished(beganMillis);
+        effects.save(position);
+    }
+
     private List<Item> readStream() {
         requireNoneMissed();
-        long nowMillis = effects.wallMillis();
-        if (mustList || Math.abs(nowMillis - listedMillis) >= LIST_EVERY_MILLIS) {
-            list(nowMillis);
-        }
-        List<ShardCursor> open = open();
-        forEach(open, cursor -> cursor.advance(source, position.stream(), listed, nowMillis));
+        List<Item> keys = stream.advance();
         // The process may have been suspended since the first check.
         requireNoneMissed();
-        mustList = open.isEmpty() || open().size() < open.size();
-        List<Item> keys = new ArrayList<>();
-        for (ShardCursor cursor : open) {
-            cursor.page().forEach(record -> keys.add(record.key()));
-            if (!cursor.page().isEmpty()) {
-                lagMillis = Math.max(
-                        lagMillis, effects.wallMillis() - cursor.position().recordMillis());
-            }
-        }
         return keys;
-    }
-
-    private void list(long nowMillis) {
-        LiveSource.Listing listing = source.shards(position.stream());
-        if (listing.status().equals("DISABLED")) {
-            // The status may be newer than the shards in the same answer.
-            listing = source.shards(position.stream());
-            areAllShardsKnown = true;
-        }
-        listed = listing.shards();
-        listed.forEach(id -> cursors.putIfAbsent(id, new ShardCursor(id, InShard.beginning(listedMillis))));
-        cursors.entrySet().removeIf(each -> each.getValue().position().hasEnded() && !listed.contains(each.getKey()));
-        listedMillis = nowMillis;
-    }
-
-    private List<ShardCursor> open() {
-        return cursors.values().stream()
-                .filter(cursor -> !cursor.position().hasEnded())
-                .toList();
     }
 
     private void requireNoneMissed() {
         if (position.mayHaveMissedRecords(effects.wallMillis())) {
-            throw mustStartOver(
+            throw new MissedChangesException(
                     "the copy is more than 23 hours behind, so the source's stream may have dropped changes");
         }
     }
 
-    private void requireSameStream() {
+    /** Returns false if the source names no stream, as it may once the copy's is disabled. */
+    private boolean requireSameStream() {
         String latest = source.latestStream();
         if (!latest.isEmpty() && !latest.equals(position.stream())) {
             String streams = position.stream() + ", but the source's stream is now " + latest;
@@ -194,25 +194,27 @@ public final class LiveCopy {
         // The stream's keys would be looked up in the wrong table, and their items deleted.
         if (latest.isEmpty()
                 && !position.hasStreamEnded()
+                && !position.mayHaveMissedRecords(effects.wallMillis())
                 && source.shards(position.stream()).status().equals("ENABLED")) {
             throw new UnsafeException("the copy follows " + position.stream()
                     + ", which belongs to another table. Name the source with which the import began");
         }
+        return !latest.isEmpty();
     }
 
-    private void copy(List<Item> keys) {
+    /** Returns the current state of each key, in the same order. */
+    static List<ItemChange> read(TableReader table, List<String> keyNames, List<Item> keys) {
         Map<Item, Item> found = new LinkedHashMap<>();
-        source.read(keys).forEach(item -> found.put(item.only(keyNames), item));
-        effects.write(
-                keys.stream().map(key -> new ItemChange(key, found.get(key))).toList());
+        table.read(keys).forEach(item -> found.put(item.only(keyNames), item));
+        return keys.stream().map(key -> new ItemChange(key, found.get(key))).toList();
     }
 
     /** Reads a page of each segment, advances {@code segments}, and removes those that have ended. */
     public static List<ItemChange> scan(
-            LiveSource source, List<String> keyNames, Effects effects, SortedMap<Integer, Item> segments) {
-        LiveSource.Items[] pages = new LiveSource.Items[CopyPosition.SEGMENTS];
+            TableReader table, List<String> keyNames, Effects effects, SortedMap<Integer, Item> segments) {
+        TableReader.Items[] pages = new TableReader.Items[CopyPosition.SEGMENTS];
         List<Runnable> reads = new ArrayList<>();
-        segments.forEach((segment, after) -> reads.add(() -> pages[segment] = source.scan(segment, after)));
+        segments.forEach((segment, after) -> reads.add(() -> pages[segment] = table.scan(segment, after)));
         effects.runAll(reads);
         List<ItemChange> items = new ArrayList<>();
         for (int segment : List.copyOf(segments.keySet())) {
@@ -231,10 +233,5 @@ public final class LiveCopy {
         return IntStream.iterate(0, at -> at < all.size(), at -> at + BATCH_ITEMS)
                 .mapToObj(at -> all.subList(at, Math.min(all.size(), at + BATCH_ITEMS)))
                 .toList();
-    }
-
-    private <T> void forEach(List<T> all, Consumer<T> task) {
-        effects.runAll(
-                all.stream().<Runnable>map(each -> () -> task.accept(each)).toList());
     }
 }

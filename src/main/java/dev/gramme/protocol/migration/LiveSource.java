@@ -2,21 +2,35 @@ package dev.gramme.protocol.migration;
 
 import dev.gramme.model.table.Item;
 import java.util.List;
-import java.util.Set;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The table that a {@link LiveCopy} reads. All reads are consistent. Its methods block, retry, and are thread-safe. */
-public interface LiveSource {
-    /** @param status the stream's before the first shard was listed, such as {@code DISABLED} */
-    record Listing(String status, Set<String> shards) {}
+/** The table that a {@link LiveCopy} reads, with its stream. Its methods block, retry, and are thread-safe. */
+public interface LiveSource extends TableReader {
+    /**
+     * @param status the stream's before the first shard was listed, such as {@code DISABLED}
+     * @param shards by their ids
+     */
+    record Listing(String status, SortedMap<String, Shard> shards) {
+        boolean isDisabled() {
+            return status.equals("DISABLED");
+        }
+    }
 
+    /**
+     * @param parent the id of the shard that this one continues; empty if the source names none
+     * @param endingSequence empty if the source names none, as for an open shard
+     */
+    record Shard(String parent, String endingSequence) {}
+
+    /** @param wallMillis 0 if the source gives no time */
     record StreamRecord(String sequence, long wallMillis, Item key) {}
 
-    /** @param next the iterator of the next page; null at the end of the shard */
-    record Records(List<StreamRecord> records, @Nullable String next) {}
-
-    /** @param lastKey null at the end of the segment */
-    record Items(List<Item> items, @Nullable Item lastKey) {}
+    /**
+     * @param next the iterator of the next page; null at the end of the shard, but emulators omit it elsewhere too
+     * @param isBlank whether the answer lacked even an empty list of records
+     */
+    record Records(List<StreamRecord> records, @Nullable String next, boolean isBlank) {}
 
     /** Returns the ARN of the table's latest stream; empty if there is none. */
     String latestStream();
@@ -29,12 +43,6 @@ public interface LiveSource {
     /** Returns null if the iterator has expired. */
     @Nullable
     Records records(String iterator) throws GoneException;
-
-    /** Returns the items that exist, in any order. */
-    List<Item> read(List<Item> keys);
-
-    /** @param afterKey {@link Item#EMPTY} at the beginning */
-    Items scan(int segment, Item afterKey);
 
     /** The stream no longer has a position, or its whole shard. */
     final class GoneException extends Exception {

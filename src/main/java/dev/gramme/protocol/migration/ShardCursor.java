@@ -3,11 +3,10 @@ package dev.gramme.protocol.migration;
 import dev.gramme.protocol.migration.CopyPosition.InShard;
 import dev.gramme.protocol.migration.LiveSource.StreamRecord;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one shard of the source's stream, a page at a time. */
+/** Reads one shard of the source's stream, a page at a time, and decides when it has ended. */
 final class ShardCursor {
     /**
      * One empty page proves nothing, because DynamoDB returns them between records too. This many in a row, for an
@@ -17,12 +16,25 @@ final class ShardCursor {
 
     private static final long EMPTY_MILLIS_AT_TIP = TimeUnit.HOURS.toMillis(1);
 
+    /**
+     * DynamoDB Local sometimes omits the next iterator in the middle of a shard, or reports a valid position as gone.
+     * Such an answer is believed only when so many iterators in a row have given it.
+     */
+    private static final int CONFIRMATIONS = 3;
+
+    /** The API allows a blank answer at the end of a shard, but a broken proxy is the likelier cause. */
+    private static final int CONFIRMATIONS_IF_BLANK = 40;
+
     private final String id;
     private InShard position;
     private @Nullable String iterator;
     private List<StreamRecord> page = List.of();
     private int emptyPages;
     private long emptySinceMillis;
+    private boolean isClosed;
+    private String endingSequence = "";
+    private int endAnswers;
+    private int goneAnswers;
 
     ShardCursor(String id, InShard position) {
         this.id = id;
@@ -38,43 +50,92 @@ final class ShardCursor {
         return page;
     }
 
-    void advance(LiveSource source, String stream, Set<String> listed, long nowMillis) {
+    /**
+     * Notes that the shard takes no more records.
+     *
+     * @param sequence no record has a higher one; empty if it is unknown
+     */
+    void markClosed(String sequence) {
+        isClosed = true;
+        endingSequence = sequence;
+    }
+
+    /** Whether the last page had no successor, although no listing has shown the shard closed. */
+    boolean mayHaveClosed() {
+        return iterator == null && !isClosed;
+    }
+
+    /** Whether the source keeps denying even the shard's oldest position. */
+    boolean isGone() {
+        return goneAnswers > CONFIRMATIONS;
+    }
+
+    void advance(LiveSource source, String stream, long nowMillis) {
         page = List.of();
         try {
             if (iterator == null) {
-                emptyPages = 0;
                 iterator = source.iterator(stream, id, position.sequence());
             }
             LiveSource.Records found = source.records(iterator);
-            iterator = found == null ? null : found.next();
-            if (found != null) {
+            goneAnswers = 0;
+            if (found == null) {
+                dropIterator();
+            } else {
+                iterator = found.next();
                 page = found.records();
-                position = afterPage(nowMillis);
+                position = page.isEmpty() ? afterEmptyPage(found.isBlank(), nowMillis) : afterRecords(nowMillis);
             }
         } catch (LiveSource.GoneException e) {
-            if (nowMillis - position.recordMillis() < CopyPosition.KEPT_MILLIS) {
-                throw LiveCopy.mustStartOver("the source's stream has lost recent records of " + id);
+            dropIterator();
+            if (++goneAnswers == CONFIRMATIONS) {
+                skipExpiredRecords(nowMillis);
             }
-            // Only expired records are gone, and LiveCopy checks that it needs none of those.
-            iterator = null;
-            position = new InShard("", 0, position.readUntilMillis(), !listed.contains(id));
         }
     }
 
-    private InShard afterPage(long nowMillis) {
-        long readUntil = position.readUntilMillis();
-        if (!page.isEmpty()) {
-            emptyPages = 0;
-            StreamRecord last = page.getLast();
-            return new InShard(
-                    last.sequence(), last.wallMillis(), Math.max(readUntil, last.wallMillis()), iterator == null);
+    private void dropIterator() {
+        iterator = null;
+        emptyPages = 0;
+    }
+
+    private void skipExpiredRecords(long nowMillis) {
+        if (nowMillis - position.recordMillis() < CopyPosition.KEPT_MILLIS) {
+            throw new LiveCopy.MissedChangesException("the source's stream has lost recent records of " + id);
         }
+        // Only expired records are gone, and LiveCopy checks that it needs none of those.
+        position = InShard.beginning(position.readUntilMillis());
+    }
+
+    private InShard afterRecords(long nowMillis) {
+        emptyPages = 0;
+        endAnswers = 0;
+        StreamRecord last = page.getLast();
+        // A time in the future would hide that the copy falls behind.
+        long millis = Math.min(last.wallMillis(), nowMillis);
+        return new InShard(
+                last.sequence(),
+                millis == 0 ? nowMillis : millis,
+                Math.max(position.readUntilMillis(), millis),
+                hasEndedAt(last.sequence(), CONFIRMATIONS));
+    }
+
+    private InShard afterEmptyPage(boolean isBlank, long nowMillis) {
+        long readUntil = position.readUntilMillis();
         if (emptyPages++ == 0) {
             emptySinceMillis = nowMillis;
         } else if (emptyPages >= EMPTY_PAGES_AT_TIP && nowMillis - emptySinceMillis >= EMPTY_MILLIS_AT_TIP) {
             emptyPages = 0;
             readUntil = Math.max(readUntil, emptySinceMillis);
         }
-        return new InShard(position.sequence(), position.recordMillis(), readUntil, iterator == null);
+        boolean hasEnded = hasEndedAt(position.sequence(), isBlank ? CONFIRMATIONS_IF_BLANK : CONFIRMATIONS);
+        return new InShard(position.sequence(), position.recordMillis(), readUntil, hasEnded);
+    }
+
+    /** Only pages that were read after the shard was seen closed count, because it could grow until then. */
+    private boolean hasEndedAt(String sequence, int confirmations) {
+        if (iterator != null || !isClosed) {
+            return false;
+        }
+        return ++endAnswers >= confirmations || (!sequence.isEmpty() && sequence.equals(endingSequence));
     }
 }

@@ -8,6 +8,9 @@
  * <p>A stream drops its records after 24 hours, and a shard that nobody has seen vanishes without an error.
  * {@link CopyPosition} therefore tracks the time of the oldest change that may be unread, and the copy stops before
  * that change can expire.
+ *
+ * <p>A copy ends in one of two ways. Either the stream is disabled, and {@link StreamCursor} has read each of its shards
+ * to the end, or the user has stopped the writers, and {@link TableRepair} has compared all items.
  */
 @NullMarked
 package dev.gramme.protocol.migration;

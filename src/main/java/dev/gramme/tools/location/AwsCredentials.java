@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Provides the credentials for the requests to S3 and DynamoDB. Like AWS's own tools, it tries keys in the
  * environment, a web identity token, the profile, and finally the role of the container or EC2 instance.
- * {@link TemporaryCredentials} are renewed before they expire. Thread-safe.
+ * {@link TemporaryCredentials} are renewed before they expire, and any others once AWS refuses them. Thread-safe.
  */
 final class AwsCredentials {
     private static final Duration RENEWAL = Duration.ofMinutes(4);
@@ -26,6 +26,9 @@ final class AwsCredentials {
     private final AwsSettings settings;
     private final TemporaryCredentials temporary;
     private @Nullable Found found;
+    private boolean isOfProfile;
+    private boolean isRefused;
+    private volatile boolean hasBeenAccepted;
 
     AwsCredentials(AwsSettings settings) {
         this.settings = settings;
@@ -33,8 +36,10 @@ final class AwsCredentials {
     }
 
     synchronized Credentials get() throws IOException {
-        if (found == null || Instant.now().plus(RENEWAL).isAfter(found.expires())) {
+        if (found == null || isRefused || Instant.now().plus(RENEWAL).isAfter(found.expires())) {
+            isRefused = false;
             try {
+                settings.reload();
                 found = find();
             } catch (IOException e) {
                 // Each request tries again for as long as the old credentials last.
@@ -46,8 +51,25 @@ final class AwsCredentials {
         return Objects.requireNonNull(found).credentials();
     }
 
+    void markAccepted() {
+        hasBeenAccepted = true;
+    }
+
+    /**
+     * Makes the next request look for credentials again, and returns whether it is worth sending. It is not if they come
+     * from the environment, which can't change, or if they may have been wrong from the start.
+     */
+    synchronized boolean markRefused(boolean haveExpired) {
+        isRefused = true;
+        return ofEnvironment() == null && (haveExpired || hasBeenAccepted);
+    }
+
+    private @Nullable Found ofEnvironment() {
+        return keysIn(name -> settings.variable(name.toUpperCase(Locale.ROOT)));
+    }
+
     private Found find() throws IOException {
-        if (keysIn(name -> settings.variable(name.toUpperCase(Locale.ROOT))) instanceof Found keys) {
+        if (ofEnvironment() instanceof Found keys) {
             return keys;
         }
         Optional<String> token = settings.variable("AWS_WEB_IDENTITY_TOKEN_FILE");
@@ -56,9 +78,11 @@ final class AwsCredentials {
             return temporary.ofWebIdentity(role.get(), token.get());
         }
         if (ofProfile(settings.profile(), 0) instanceof Found ofProfile) {
+            isOfProfile = true;
             return ofProfile;
         }
-        if (temporary.ofContainerOrInstance() instanceof Found ofMachine) {
+        // While a script rewrites the file, the profile may be empty. The machine's role would be another identity.
+        if (!isOfProfile && temporary.ofContainerOrInstance() instanceof Found ofMachine) {
             return ofMachine;
         }
         throw new IOException("found no credentials for AWS. Set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or"
@@ -101,7 +125,8 @@ final class AwsCredentials {
         }
         if (Stream.of("role_arn", "sso_session", "sso_start_url").map(property).anyMatch(Optional::isPresent)) {
             throw new IOException("the AWS profile '" + profile + "' gets its credentials in a way that gramme does not"
-                    + " support. Put them into the environment with 'aws configure export-credentials --format env'");
+                    + " support. Set AWS_PROFILE to a second profile with the line: credential_process = aws configure"
+                    + " export-credentials --profile " + profile);
         }
         return null;
     }

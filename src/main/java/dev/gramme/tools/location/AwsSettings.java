@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,20 +19,39 @@ final class AwsSettings {
     static final String ENDPOINT = "https?://([\\w.-]+|\\[[0-9a-fA-F:]+])(:[0-9]{1,5})?(/[\\w./-]*)?";
 
     private final Map<String, String> environment;
-    private final ProfileFile profiles;
+    private volatile ProfileFile profiles;
     private @Nullable AwsTransport transport;
 
     AwsSettings(Map<String, String> environment) throws IOException {
         this.environment = environment;
-        ProfileFile.Aggregator files = ProfileFile.aggregator();
-        read("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS)
-                .ifPresent(files::addFile);
-        read("AWS_CONFIG_FILE", "config", ProfileFile.Type.CONFIGURATION).ifPresent(files::addFile);
-        this.profiles = files.build();
+        this.profiles = readProfiles();
         if (variable("AWS_PROFILE").isPresent() && profiles.profile(profile()).isEmpty()) {
             throw new IOException(
                     "AWS_PROFILE is '" + profile() + "', but AWS's config and credentials files have no such profile");
         }
+    }
+
+    /** Reads the files again, into which a script may have put new credentials. */
+    void reload() throws IOException {
+        profiles = readProfiles();
+    }
+
+    private ProfileFile readProfiles() throws IOException {
+        ProfileFile.Aggregator files = ProfileFile.aggregator();
+        read("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS)
+                .ifPresent(files::addFile);
+        read("AWS_CONFIG_FILE", "config", ProfileFile.Type.CONFIGURATION).ifPresent(files::addFile);
+        return files.build();
+    }
+
+    /** Returns settings whose credentials are valid in a region. Those of another partition are not. */
+    AwsSettings reaching(String region) throws IOException {
+        if (AwsHosts.Partition.of(region) == AwsHosts.Partition.of(region())) {
+            return this;
+        }
+        Map<String, String> moved = new HashMap<>(environment);
+        moved.put("AWS_REGION", region);
+        return new AwsSettings(moved);
     }
 
     private Optional<ProfileFile> read(String variable, String name, ProfileFile.Type type) throws IOException {
@@ -85,11 +106,18 @@ final class AwsSettings {
 
     /** Returns Amazon's host of a service, such as {@code s3}. */
     String host(String service) {
-        return host(service, region());
+        return hosts(region()).of(service);
     }
 
-    static String host(String service, String region) {
-        return service + "." + region + ".amazonaws.com" + (region.startsWith("cn-") ? ".cn" : "");
+    AwsHosts hosts(String region) {
+        return new AwsHosts(region, isOn("use_fips_endpoint"), isOn("use_dualstack_endpoint"));
+    }
+
+    private boolean isOn(String name) {
+        return variable("AWS_" + name.toUpperCase(Locale.ROOT))
+                .or(() -> property(profile(), name))
+                .filter("true"::equalsIgnoreCase)
+                .isPresent();
     }
 
     /** Ends a URL with a slash, and removes a default port, which the signed Host header leaves out too. */

@@ -18,39 +18,60 @@ import org.jspecify.annotations.Nullable;
  * migration may already point at Gramme. Thread-safe.
  */
 public final class DynamoDbEndpoint implements TableClient.Transport {
-    private final @Nullable String endpoint;
+    /** Twice the JSON of the largest batch of items. A longer answer is cut off, and then fails like a broken one. */
+    private static final int MAX_ANSWER_BYTES = 128 << 20;
+
+    private final String tableUrl;
+    private final String streamUrl;
     private final String region;
     private final AwsCredentials credentials;
     private final AwsTransport transport;
 
     /**
      * @param endpoint null for Amazon's
+     * @param streamEndpoint null for {@code endpoint}
      * @param region null for the configured one
      */
-    public DynamoDbEndpoint(@Nullable String endpoint, @Nullable String region, Map<String, String> environment)
+    public DynamoDbEndpoint(
+            @Nullable String endpoint,
+            @Nullable String streamEndpoint,
+            @Nullable String region,
+            Map<String, String> environment)
             throws IOException {
-        if (endpoint != null && !endpoint.matches(AwsSettings.ENDPOINT)) {
-            throw new IOException(
-                    "--source-endpoint must be a URL such as https://db.example.net, not '" + endpoint + "'");
-        }
-        AwsSettings settings = new AwsSettings(environment);
-        this.endpoint = endpoint;
-        this.region = region == null ? settings.region() : region;
+        AwsSettings configured = new AwsSettings(environment);
+        this.region = region == null ? configured.region() : region;
+        AwsSettings settings = configured.reaching(this.region);
+        AwsHosts hosts = settings.hosts(this.region);
+        this.tableUrl = url("--source-endpoint", endpoint, hosts.of("dynamodb"));
+        this.streamUrl = url(
+                "--source-stream-endpoint",
+                streamEndpoint == null ? endpoint : streamEndpoint,
+                hosts.of(AwsHosts.STREAMS));
         this.credentials = new AwsCredentials(settings);
         this.transport = settings.transport();
         // Missing credentials are not worth a retry.
         credentials.get();
     }
 
-    static String amazonUrl(String target, String region) {
-        return "https://"
-                + AwsSettings.host(target.startsWith("DynamoDBStreams") ? "streams.dynamodb" : "dynamodb", region)
-                + "/";
+    private static String url(String flag, @Nullable String given, String amazonHost) throws IOException {
+        if (given != null && !given.matches(AwsSettings.ENDPOINT)) {
+            throw new IOException(flag + " must be a URL such as https://db.example.net, not '" + given + "'");
+        }
+        return AwsSettings.root(given == null ? "https://" + amazonHost : given);
+    }
+
+    String urlOf(String target) {
+        return target.startsWith("DynamoDBStreams") ? streamUrl : tableUrl;
+    }
+
+    @Override
+    public boolean renewCredentials(boolean haveExpired) {
+        return credentials.markRefused(haveExpired);
     }
 
     @Override
     public TableClient.Answer send(String target, String id, Bytes body) {
-        String url = endpoint == null ? amazonUrl(target, region) : AwsSettings.root(endpoint);
+        String url = urlOf(target);
         try (ResponseInputStream answer = Client.service("dynamodb")
                 .region(region)
                 .credentials(credentials.get())
@@ -65,7 +86,10 @@ public final class DynamoDbEndpoint implements TableClient.Transport {
                 .header("X-Amz-Target", target)
                 .requestBody(body.array())
                 .responseInputStream()) {
-            return new TableClient.Answer(answer.statusCode(), Bytes.of(answer.readAllBytes()));
+            if (answer.statusCode() == 200) {
+                credentials.markAccepted();
+            }
+            return new TableClient.Answer(answer.statusCode(), Bytes.of(answer.readNBytes(MAX_ANSWER_BYTES)));
         } catch (IOException | UncheckedIOException e) {
             throw new RequestFailedException("the request to " + url + " failed: " + ErrorText.describe(e), false);
         }

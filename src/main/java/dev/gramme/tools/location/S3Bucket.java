@@ -46,6 +46,8 @@ final class S3Bucket {
     /** S3 answers 409 to one of two conflicting operations. */
     private static final Set<Integer> TRANSIENT = Set.of(408, 409, 429, 500, 502, 503, 504);
 
+    private static final Pattern EXPIRED = Pattern.compile("ExpiredToken|TokenRefreshRequired");
+    private static final Pattern UNKNOWN_KEY = Pattern.compile("InvalidAccessKeyId|InvalidToken|SignatureDoesNotMatch");
     private static final Pattern ERROR_FIELD = Pattern.compile("<(?:Code|Message)>([^<]*)<");
 
     /** Reads an answer. If it fails, the request is repeated. */
@@ -126,10 +128,13 @@ final class S3Bucket {
                 hasAnswered = true;
                 int status = answer.statusCode();
                 if (status / 100 == 2 || expected.contains(status)) {
+                    credentials.markAccepted();
                     return reader.read(answer);
                 }
                 error = describeError(status, whole(method, answer).contentUtf8()) + remedy(answer);
-                isTransient = TRANSIENT.contains(status) || error.contains("RequestTimeout");
+                isTransient = TRANSIENT.contains(status)
+                        || error.contains("RequestTimeout")
+                        || mayRenew(method, status, error);
             } catch (IOException | UncheckedIOException e) {
                 error = "the request to " + url + " failed: " + e.getMessage() + ". Check the store and --s3-endpoint";
             }
@@ -139,6 +144,13 @@ final class S3Bucket {
             long millis = FIRST_PAUSE_MILLIS << (attempt - 1);
             pause(ThreadLocalRandom.current().nextLong(millis / 2, millis * 3 / 2));
         }
+    }
+
+    /** Whether S3 has refused the credentials, and the next attempt may have better ones. */
+    private boolean mayRenew(HttpMethod method, int status, String error) {
+        // The answer to HEAD has no body. Its status for an expired token is 400.
+        boolean haveExpired = EXPIRED.matcher(error).find() || (method == HttpMethod.HEAD && status == 400);
+        return (haveExpired || UNKNOWN_KEY.matcher(error).find()) && credentials.markRefused(haveExpired);
     }
 
     /** The client's own retries are off, because they cover neither the body of an answer nor expiring credentials. */

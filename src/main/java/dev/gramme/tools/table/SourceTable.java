@@ -7,29 +7,39 @@ import dev.gramme.model.table.WireItems;
 import dev.gramme.protocol.migration.CopyPosition;
 import dev.gramme.protocol.migration.LiveSource;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the requests of a live migration to its source, and accounts for their read capacity. */
+/** Makes the reads of a live migration, checks their answers, and accounts for their read capacity. */
 public final class SourceTable implements LiveSource {
     private static final int BYTES_PER_UNIT = 4_096;
 
+    /** As seconds, this is the year 5138, and as milliseconds 1973. */
+    private static final long MAX_EPOCH_SECONDS = 100_000_000_000L;
+
     private final TableClient client;
+    private final List<String> keyNames;
     private final int pageItems;
     private final LongConsumer pay;
 
     /** @param pay receives the read capacity units of each read, and may wait */
-    public SourceTable(TableClient client, int pageItems, LongConsumer pay) {
+    public SourceTable(TableClient client, List<String> keyNames, int pageItems, LongConsumer pay) {
         this.client = client;
+        this.keyNames = keyNames;
         this.pageItems = pageItems;
         this.pay = pay;
     }
 
     /** Returns the answer to DescribeTable. */
     public ObjectNode describe() {
-        return (ObjectNode) client.call("DescribeTable", client.request());
+        return client.call("DescribeTable", client.request(), answer -> {
+            TableAnswers.require(!answer.at("/Table/KeySchema").isEmpty(), "KeySchema");
+            return (ObjectNode) answer;
+        });
     }
 
     @Override
@@ -37,21 +47,50 @@ public final class SourceTable implements LiveSource {
         return describe().at("/Table/LatestStreamArn").asText("");
     }
 
+    /** @param last empty on the last page */
+    private record ShardPage(Listing listing, String last) {}
+
     @Override
     public Listing shards(String stream) {
         ObjectNode request = TableClient.object().put("StreamArn", stream);
-        Set<String> shards = new TreeSet<>();
-        String status = "";
-        String last;
-        do {
-            JsonNode page = client.call("DescribeStream", request).path("StreamDescription");
-            status = status.isEmpty() ? page.path("StreamStatus").asText() : status;
-            page.path("Shards")
-                    .forEach(shard -> shards.add(shard.path("ShardId").asText()));
-            last = page.path("LastEvaluatedShardId").asText("");
-            request.put("ExclusiveStartShardId", last);
-        } while (!last.isEmpty());
-        return new Listing(status, shards);
+        ShardPage first = describeStream(request);
+        SortedMap<String, Shard> shards = new TreeMap<>(first.listing.shards());
+        for (ShardPage page = first; !page.last.isEmpty(); ) {
+            page = describeStream(request.put("ExclusiveStartShardId", page.last));
+            shards.putAll(page.listing.shards());
+        }
+        return new Listing(first.listing.status(), shards);
+    }
+
+    private ShardPage describeStream(ObjectNode request) {
+        try {
+            return client.call(
+                    "DescribeStream",
+                    request,
+                    answer -> shardPage(
+                            answer.path("StreamDescription"),
+                            request.path("ExclusiveStartShardId").asText()));
+        } catch (TableClient.RefusedException e) {
+            throw new TableClient.RefusedException(
+                    e.type(),
+                    e.getMessage() + ". If the source serves its stream at another address, name that with"
+                            + " --source-stream-endpoint");
+        }
+    }
+
+    private static ShardPage shardPage(JsonNode description, String after) {
+        TableAnswers.require(description.isObject() && !description.isEmpty(), "StreamDescription");
+        SortedMap<String, Shard> shards = new TreeMap<>();
+        for (JsonNode shard : TableAnswers.optionalList(description, "Shards")) {
+            shards.put(
+                    TableAnswers.text(shard, "ShardId"),
+                    new Shard(
+                            TableAnswers.optionalText(shard, "ParentShardId"),
+                            TableAnswers.optionalText(shard.path("SequenceNumberRange"), "EndingSequenceNumber")));
+        }
+        String last = TableAnswers.optionalText(description, "LastEvaluatedShardId");
+        TableAnswers.require(last.isEmpty() || !last.equals(after), "LastEvaluatedShardId");
+        return new ShardPage(new Listing(TableAnswers.optionalText(description, "StreamStatus"), shards), last);
     }
 
     @Override
@@ -62,19 +101,13 @@ public final class SourceTable implements LiveSource {
         } else {
             request.put("ShardIteratorType", "AFTER_SEQUENCE_NUMBER").put("SequenceNumber", afterSequence);
         }
-        return callShard("GetShardIterator", request).path("ShardIterator").asText();
+        return callShard("GetShardIterator", request, answer -> TableAnswers.text(answer, "ShardIterator"));
     }
 
     @Override
     public @Nullable Records records(String iterator) throws GoneException {
         try {
-            JsonNode page = callShard("GetRecords", TableClient.object().put("ShardIterator", iterator));
-            return new Records(
-                    page.path("Records")
-                            .valueStream()
-                            .map(each -> record(each.path("dynamodb")))
-                            .toList(),
-                    page.path("NextShardIterator").textValue());
+            return callShard("GetRecords", TableClient.object().put("ShardIterator", iterator), this::recordPage);
         } catch (TableClient.RefusedException e) {
             if (e.type().equals("ExpiredIteratorException")) {
                 return null;
@@ -83,16 +116,32 @@ public final class SourceTable implements LiveSource {
         }
     }
 
-    private static StreamRecord record(JsonNode json) {
-        return new StreamRecord(
-                json.path("SequenceNumber").asText(),
-                1_000 * json.path("ApproximateCreationDateTime").asLong(),
-                WireItems.item(json.path("Keys")));
+    private Records recordPage(JsonNode page) {
+        JsonNode records = TableAnswers.optionalList(page, "Records");
+        String next = TableAnswers.optionalText(page, "NextShardIterator");
+        return new Records(
+                records.valueStream().map(each -> record(each.path("dynamodb"))).toList(),
+                next.isEmpty() ? null : next,
+                !records.isArray());
     }
 
-    private JsonNode callShard(String operation, ObjectNode request) throws GoneException {
+    private StreamRecord record(JsonNode json) {
+        JsonNode withKey = Stream.of("Keys", "NewImage", "OldImage")
+                .map(json::path)
+                .filter(part -> !part.isEmpty())
+                .findFirst()
+                .orElse(json);
+        // Records that have passed through Kinesis give their time in milliseconds.
+        long time = Math.max(0, json.path("ApproximateCreationDateTime").asLong());
+        return new StreamRecord(
+                TableAnswers.text(json, "SequenceNumber"),
+                time < MAX_EPOCH_SECONDS ? 1_000 * time : time,
+                TableAnswers.item(withKey, keyNames).only(keyNames));
+    }
+
+    private <T> T callShard(String operation, ObjectNode request, Function<JsonNode, T> reader) throws GoneException {
         try {
-            return client.call(operation, request);
+            return client.call(operation, request, reader);
         } catch (TableClient.RefusedException e) {
             if (e.isGone()) {
                 throw new GoneException(e);
@@ -119,11 +168,25 @@ public final class SourceTable implements LiveSource {
         if (!afterKey.equals(Item.EMPTY)) {
             request.set("ExclusiveStartKey", WireItems.json(afterKey));
         }
-        JsonNode page = client.call("Scan", request);
-        List<Item> items = page.path("Items").valueStream().map(WireItems::item).toList();
-        pay.accept(units(items.stream().mapToLong(Item::itemBytes).sum()));
-        JsonNode last = page.path("LastEvaluatedKey");
-        return new Items(items, last.isEmpty() ? null : WireItems.item(last));
+        Items page = client.call("Scan", request, answer -> itemPage(answer, afterKey));
+        pay.accept(units(page.items().stream().mapToLong(Item::itemBytes).sum()));
+        return page;
+    }
+
+    private Items itemPage(JsonNode page, Item afterKey) {
+        JsonNode items = TableAnswers.optionalList(page, "Items");
+        JsonNode last = TableAnswers.optionalMap(page, "LastEvaluatedKey");
+        boolean isWhole = page.hasNonNull("Count")
+                ? page.path("Count").asInt() == items.size()
+                : items.isArray() || !last.isEmpty();
+        TableAnswers.require(isWhole, "Items");
+        Item lastKey = last.isEmpty() ? null : TableAnswers.item(last, keyNames);
+        TableAnswers.require(!afterKey.equals(lastKey), "LastEvaluatedKey");
+        return new Items(
+                items.valueStream()
+                        .map(item -> TableAnswers.item(item, keyNames))
+                        .toList(),
+                lastKey);
     }
 
     private static long units(long bytes) {

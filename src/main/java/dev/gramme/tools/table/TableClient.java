@@ -25,8 +25,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Reads and writes one table through DynamoDB's API. Like an AWS SDK, it retries throttled requests and unprocessed
@@ -44,6 +46,17 @@ public final class TableClient {
             "RequestLimitExceeded",
             "LimitExceededException");
 
+    /** AWS's answers to credentials that have expired, were replaced, or are only partly written to their file. */
+    private static final Set<String> BAD_CREDENTIALS = Set.of(
+            "ExpiredTokenException",
+            "ExpiredToken",
+            "UnrecognizedClientException",
+            "InvalidClientTokenId",
+            "InvalidSignatureException");
+
+    /** A quarter of what a request may have, because a node with little memory takes less. Any one item fits. */
+    private static final int MAX_BATCH_BYTES = 4 << 20;
+
     /** Makes one attempt at a request. */
     public interface Transport {
         /**
@@ -52,6 +65,11 @@ public final class TableClient {
          * @throws RequestFailedException if there is no answer
          */
         Answer send(String target, String id, Bytes body);
+
+        /** Is told that the credentials were refused, and returns whether a later attempt may have better ones. */
+        default boolean renewCredentials(boolean haveExpired) {
+            return false;
+        }
     }
 
     public record Answer(int status, Bytes body) {}
@@ -124,17 +142,29 @@ public final class TableClient {
     }
 
     public JsonNode call(String operation, ObjectNode request) {
+        return call(operation, request, answer -> answer);
+    }
+
+    /** @param reader throws {@link TableAnswers.MalformedException} to have the request repeated */
+    <T> T call(String operation, ObjectNode request, Function<JsonNode, T> reader) {
         Bytes body = StoredItems.bytes(request);
         String id = UUID.randomUUID().toString();
-        return retries.get().run(() -> resultOf(operation, transport.send(target(operation), id, body)));
+        return retries.get().run(() -> {
+            try {
+                return reader.apply(resultOf(operation, transport.send(target(operation), id, body)));
+            } catch (TableAnswers.MalformedException e) {
+                throw new RequestFailedException(
+                        operation + " of " + shownName + " has failed: " + e.getMessage(), true);
+            }
+        });
     }
 
     private JsonNode resultOf(String operation, Answer answer) {
         JsonNode json = StoredItems.parse(answer.body);
-        if (answer.status == 200 && json.isObject()) {
+        if (answer.status == 200 && json.isObject() && !json.has("__type")) {
             return json;
         }
-        String type = json.path("__type").asText().replaceFirst(".*#", "");
+        String type = json.path("__type").asText().replaceAll(".*#|:.*", "");
         String reason = type.isEmpty()
                 ? ProblemText.describe(json, answer.status) + (json.isObject() ? "" : " without JSON")
                 : Printable.of(
@@ -144,47 +174,106 @@ public final class TableClient {
         if (answer.status == 200 || ErrorStatusException.mayPass(answer.status) || THROTTLED.contains(type)) {
             throw new RequestFailedException(message, true);
         }
+        if (BAD_CREDENTIALS.contains(type) && transport.renewCredentials(type.startsWith("Expired"))) {
+            throw new RequestFailedException(message + ". Renew the AWS credentials", false);
+        }
         throw new RefusedException(type, message);
     }
 
     /** @param changes at most 25 */
     public void write(List<ItemChange> changes) {
-        ObjectNode request = object();
+        ArrayNode writes = JsonNodeFactory.instance.arrayNode();
+        long sizeBytes = 0;
         for (ItemChange change : changes) {
-            ObjectNode write = request.withArrayProperty(table).addObject();
-            if (change.item() instanceof Item item) {
-                write.putObject("PutRequest").set("Item", WireItems.json(item));
-            } else {
-                write.putObject("DeleteRequest").set("Key", WireItems.json(change.key()));
+            Bytes json = WireItems.bytes(change.item() instanceof Item item ? item : change.key());
+            sizeBytes += json.size();
+            if (sizeBytes > MAX_BATCH_BYTES && changes.size() > 1) {
+                writeHalves(changes);
+                return;
             }
+            writes.addObject()
+                    .putObject(change.item() == null ? "DeleteRequest" : "PutRequest")
+                    .set(change.item() == null ? "Key" : "Item", StoredItems.raw(json));
         }
-        batch("BatchWriteItem", request, "UnprocessedItems");
+        try {
+            untilProcessed(
+                    writes,
+                    left -> call(
+                            "BatchWriteItem",
+                            batch(left),
+                            answer -> TableAnswers.optionalList(answer.path("UnprocessedItems"), table)));
+        } catch (RefusedException e) {
+            if (!e.type().equals("ValidationException")) {
+                throw e;
+            }
+            // One invalid item fails the whole batch, and the answer does not say which.
+            if (changes.size() == 1) {
+                throw refusalOf(changes.getFirst().key(), e);
+            }
+            writeHalves(changes);
+        }
+    }
+
+    private void writeHalves(List<ItemChange> changes) {
+        write(changes.subList(0, changes.size() / 2));
+        write(changes.subList(changes.size() / 2, changes.size()));
+    }
+
+    private static RefusedException refusalOf(Item key, RefusedException cause) {
+        return new RefusedException(
+                cause.type(),
+                cause.getMessage() + "\nThe item's key is "
+                        + Printable.of(WireItems.bytes(key).text())
+                        + ". Correct it in the source. If an index refuses it, you can instead delete that index"
+                        + " here, and create it after the import");
     }
 
     /** Reads consistently, and returns the items that exist, in any order. */
     public List<Item> read(List<Item> keys) {
-        ObjectNode request = object();
-        ArrayNode asked = request.putObject(table).put("ConsistentRead", true).putArray("Keys");
+        ArrayNode asked = JsonNodeFactory.instance.arrayNode();
         keys.forEach(key -> asked.add(WireItems.json(key)));
-        return batch("BatchGetItem", request, "UnprocessedKeys");
+        List<Item> found = new ArrayList<>();
+        untilProcessed(
+                asked,
+                left -> call(
+                        "BatchGetItem",
+                        batch(object().put("ConsistentRead", true).set("Keys", left)),
+                        answer -> collect(answer, keys.getFirst().attributes().keySet(), found)));
+        return found;
     }
 
-    private List<Item> batch(String operation, JsonNode request, String unprocessed) {
-        List<Item> found = new ArrayList<>();
-        Retries ofRest = retries.get();
-        for (JsonNode left = request; !left.isEmpty(); ) {
-            JsonNode answer = call(operation, object().set("RequestItems", left));
-            answer.path("Responses").path(table).forEach(item -> found.add(WireItems.item(item)));
-            left = answer.path(unprocessed);
-            if (left.path(table) instanceof ObjectNode keys) {
-                // An endpoint might not repeat this.
-                keys.put("ConsistentRead", true);
-            }
-            if (!left.isEmpty()) {
-                ofRest.pauseAfter(new RequestFailedException(shownName + " does not process some items", true));
+    /** Adds the items of an answer to BatchGetItem to {@code found}, and returns its unprocessed keys. */
+    private JsonNode collect(JsonNode answer, Set<String> keyNames, List<Item> found) {
+        JsonNode unprocessed = TableAnswers.optionalMap(answer, "UnprocessedKeys");
+        JsonNode rest = unprocessed.path(table).path("Keys");
+        TableAnswers.require(unprocessed.isEmpty() || rest.isArray(), "UnprocessedKeys");
+        JsonNode responses = TableAnswers.optionalMap(answer, "Responses");
+        boolean hasResponses =
+                responses.has(table) || (responses.isEmpty() && (responses.isObject() || !rest.isEmpty()));
+        TableAnswers.require(hasResponses, "Responses");
+        found.addAll(TableAnswers.optionalList(responses, table)
+                .valueStream()
+                .map(item -> TableAnswers.item(item, keyNames))
+                .toList());
+        return rest;
+    }
+
+    private ObjectNode batch(JsonNode ofTable) {
+        return object().set("RequestItems", object().set(table, ofTable));
+    }
+
+    /** @param attempt sends some elements, and returns those that were not processed */
+    private void untilProcessed(JsonNode all, UnaryOperator<JsonNode> attempt) {
+        Retries sinceProgress = retries.get();
+        for (JsonNode left = all; !left.isEmpty(); ) {
+            int before = left.size();
+            left = attempt.apply(left);
+            if (left.size() < before) {
+                sinceProgress = retries.get();
+            } else {
+                sinceProgress.pauseAfter(new RequestFailedException(shownName + " does not process some items", true));
             }
         }
-        return found;
     }
 
     /** Counts the items, and stops early once it has found {@code enough}. */

@@ -42,7 +42,7 @@ final class AwsModel implements TableClient.Transport {
     /** The errors that were answered, and other rare events. */
     final Set<String> seen = new TreeSet<>();
 
-    long nowMillis = 1_000 * HOUR;
+    long nowMillis = 500_000 * HOUR;
     String stream = "first";
     String status = "ENABLED";
     boolean isWritten = true;
@@ -52,18 +52,22 @@ final class AwsModel implements TableClient.Transport {
     private final NavigableMap<String, ModelShard> shards = new TreeMap<>();
     private final Deque<Integer> unpublished = new ArrayDeque<>();
     private int serial = 100_000;
+    private boolean areWritersStopped;
 
     private record Event(int key, long millis) {}
 
     private final class ModelShard {
         final List<Event> events = new ArrayList<>();
         final long openedMillis = nowMillis;
+        final String id = "shard-" + serial++;
+        final String parent;
         final int from;
         final int to;
         long closedMillis = Long.MAX_VALUE;
         int trimmed;
 
-        ModelShard(int from, int to) {
+        ModelShard(String parent, int from, int to) {
+            this.parent = parent;
             this.from = from;
             this.to = to;
         }
@@ -76,11 +80,21 @@ final class AwsModel implements TableClient.Transport {
     AwsModel(Random random) {
         this.random = random;
         IntStream.range(0, KEYS).forEach(this::put);
-        open(0, KEYS);
+        open(null, 0, KEYS);
     }
 
-    private void open(int from, int to) {
-        shards.put("shard-" + serial++, new ModelShard(from, to));
+    private void open(String parent, int from, int to) {
+        ModelShard shard = new ModelShard(parent, from, to);
+        shards.put(shard.id, shard);
+    }
+
+    boolean isOpen(String shard) {
+        return shards.containsKey(shard) && shards.get(shard).isOpen();
+    }
+
+    void stopWriters() {
+        isWritten = false;
+        areWritersStopped = true;
     }
 
     private static Item key(int key) {
@@ -127,7 +141,8 @@ final class AwsModel implements TableClient.Transport {
             }
             if (rollsOver
                     && shard.isOpen()
-                    && (nowMillis - shard.openedMillis >= 4 * HOUR || random.nextInt(150) == 0)) {
+                    && (nowMillis - shard.openedMillis >= 4 * HOUR
+                            || (shards.size() < 12 && random.nextInt(150) == 0))) {
                 rollOver(shard);
             }
         }
@@ -136,10 +151,10 @@ final class AwsModel implements TableClient.Transport {
     private void rollOver(ModelShard shard) {
         shard.closedMillis = nowMillis;
         int middle = shard.to - shard.from > KEYS / 4 && random.nextBoolean() ? (shard.from + shard.to) / 2 : shard.to;
-        open(shard.from, middle);
+        open(shard.id, shard.from, middle);
         if (middle < shard.to) {
             seen.add("split");
-            open(middle, shard.to);
+            open(shard.id, middle, shard.to);
         }
     }
 
@@ -169,8 +184,7 @@ final class AwsModel implements TableClient.Transport {
 
     private JsonNode answer(String target, JsonNode request) {
         return switch (target) {
-            case "DynamoDB_20120810.DescribeTable" ->
-                TableClient.object().set("Table", TableClient.object().put("LatestStreamArn", stream));
+            case "DynamoDB_20120810.DescribeTable" -> describeTable();
             case "DynamoDB_20120810.BatchGetItem" -> read(request.at("/RequestItems/orders"));
             case "DynamoDB_20120810.Scan" -> scan(request);
             case "DynamoDBStreams_20120810.DescribeStream" ->
@@ -187,10 +201,26 @@ final class AwsModel implements TableClient.Transport {
         return TableClient.object().put("__type", "com.amazonaws.dynamodb.v20120810#" + type);
     }
 
+    private JsonNode describeTable() {
+        ObjectNode table = TableClient.object().put("LatestStreamArn", stream);
+        table.putArray("KeySchema").addObject().put("AttributeName", "id").put("KeyType", "HASH");
+        return TableClient.object().set("Table", table);
+    }
+
     private JsonNode describe(String after) {
         ObjectNode page = TableClient.object();
         for (String id : shards.tailMap(after, false).keySet()) {
-            page.withArrayProperty("Shards").addObject().put("ShardId", id);
+            ModelShard shard = shards.get(id);
+            ObjectNode range = page.withArrayProperty("Shards")
+                    .addObject()
+                    .put("ShardId", id)
+                    .put("ParentShardId", shard.parent)
+                    .putObject("SequenceNumberRange")
+                    .put("StartingSequenceNumber", "0");
+            // Nothing promises that a record has the ending number.
+            if (!shard.isOpen()) {
+                range.put("EndingSequenceNumber", "" + (shard.events.size() - shard.closedMillis % 2));
+            }
             if (random.nextInt(10) == 0) {
                 page.put("LastEvaluatedShardId", id);
                 break;
@@ -199,7 +229,9 @@ final class AwsModel implements TableClient.Transport {
         // Nothing promises that the status and the shards are of the same moment.
         if (status.equals("DISABLING") && random.nextBoolean()) {
             openShards().toList().forEach(this::rollOver);
-            write();
+            if (!areWritersStopped) {
+                write();
+            }
             publish();
             openShards().forEach(shard -> shard.closedMillis = nowMillis);
             status = "DISABLED";
@@ -252,6 +284,7 @@ final class AwsModel implements TableClient.Transport {
         assertThat(request.path("ConsistentRead").asBoolean()).isTrue();
         assertThat(request.path("Keys")).doesNotHaveDuplicates().hasSizeBetween(1, 100);
         ObjectNode answer = TableClient.object();
+        answer.putObject("Responses");
         for (JsonNode key : request.path("Keys")) {
             if (random.nextInt(10) == 0) {
                 answer.withArray("/UnprocessedKeys/orders/Keys").add(key);
@@ -274,6 +307,7 @@ final class AwsModel implements TableClient.Transport {
                 page.withArrayProperty("Items").add(WireItems.json(item));
             }
         }
+        page.put("Count", page.path("Items").size());
         return last < KEYS ? page.set("LastEvaluatedKey", WireItems.json(key(last))) : page;
     }
 }

@@ -3,10 +3,14 @@ package dev.gramme.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.http.RestServer;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.ItemChange;
 import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.rest.LeasedPosition;
 import dev.gramme.tools.rest.RestClient;
@@ -16,7 +20,10 @@ import dev.gramme.tools.table.SourceTable;
 import dev.gramme.tools.table.TableClient;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +38,79 @@ class LiveMigrationTest {
     private static void call(TableClient table, String operation, String json) {
         table.call(operation, table.request().setAll((ObjectNode)
                 StoredItems.parse(Bytes.utf8(json.replace('\'', '"')))));
+    }
+
+    private static ItemChange change(int id, String name, Value value) {
+        Item key = new Item(Map.of("id", new Value.Text("" + id)));
+        return new ItemChange(key, key.with(name, value));
+    }
+
+    @Test
+    void batches_are_limited_by_their_bytes_and_a_refused_item_is_named(@TempDir Path directory) {
+        try (RestServer server = new RestServer(directory, Map.of("dynamodb", "true"))) {
+            TableClient table = TableClient.at(
+                    new ConnectionFlags().newClient().to(server.url()), "orders", () -> Retries.within(GIVE_UP));
+            call(table, "CreateTable", """
+                {'KeySchema':[{'AttributeName':'id','KeyType':'HASH'}],'BillingMode':'PAY_PER_REQUEST',
+                 'AttributeDefinitions':[{'AttributeName':'id','AttributeType':'S'},{'AttributeName':'mail','AttributeType':'S'}],
+                 'GlobalSecondaryIndexes':[{'IndexName':'by-mail','Projection':{'ProjectionType':'KEYS_ONLY'},
+                   'KeySchema':[{'AttributeName':'mail','KeyType':'HASH'}]}]}""");
+            Value escaped = new Value.Text("\u0001".repeat(399_000));
+            table.write(IntStream.range(0, 8)
+                    .mapToObj(id -> change(id, "text", escaped))
+                    .toList());
+            assertThat(table.count(Long.MAX_VALUE, count -> {})).isEqualTo(8);
+
+            List<ItemChange> batch = IntStream.range(10, 35)
+                    .mapToObj(id -> change(id, "mail", id == 27 ? new Value.Null() : new Value.Text("a")))
+                    .toList();
+            assertThatThrownBy(() -> table.write(batch)).hasMessageContainingAll("by-mail", "{\"id\":{\"S\":\"27\"}}");
+        }
+    }
+
+    @Test
+    void each_answer_with_an_item_is_progress_and_only_time_without_any_counts() {
+        List<Item> keys = IntStream.range(0, 25)
+                .mapToObj(id -> change(id, "n", new Value.Null()).key())
+                .toList();
+        AtomicInteger served = new AtomicInteger(25);
+        TableClient.Transport oneAtATime = (target, id, body) -> {
+            ArrayNode rest = StoredItems.parse(body).withArray("/RequestItems/orders/Keys");
+            ObjectNode answer = TableClient.object();
+            if (served.getAndDecrement() > 0) {
+                answer.withArray("/Responses/orders").add(rest.remove(0));
+            }
+            answer.withArray("/UnprocessedKeys/orders/Keys").addAll(rest);
+            return new TableClient.Answer(200, StoredItems.bytes(answer));
+        };
+        TableClient table = new TableClient(oneAtATime, "orders", "the source", () -> Retries.within(Duration.ZERO));
+
+        assertThat(table.read(keys)).isEqualTo(keys);
+        assertThatThrownBy(() -> table.read(keys)).hasMessageContaining("does not process some items");
+    }
+
+    @Test
+    void an_item_that_no_table_can_hold_is_named() {
+        Bytes page =
+                Bytes.utf8("{\"Items\":[{\"id\":{\"S\":\"7\"},\"text\":{\"S\":\"" + "x".repeat(500_000) + "\"}}]}");
+        TableClient table = new TableClient(
+                (target, id, body) -> new TableClient.Answer(200, page),
+                "orders",
+                "the source",
+                () -> Retries.within(Duration.ZERO));
+
+        assertThatThrownBy(() -> new SourceTable(table, List.of("id"), 1, used -> {}).scan(0, Item.EMPTY))
+                .hasMessageContainingAll("{\"id\":{\"S\":\"7\"}}", "Item size");
+    }
+
+    @Test
+    void a_global_table_is_told_to_end_with_finish() {
+        assertThat(LiveMigration.nextStep(
+                        StoredItems.parse(Bytes.utf8("{\"Replicas\":[{\"RegionName\":\"us-east-2\"}]}"))))
+                .contains("global table", "all regions", "--finish")
+                .doesNotContain("disable");
+        assertThat(LiveMigration.nextStep(StoredItems.parse(Bytes.utf8("{\"Replicas\":[]}"))))
+                .contains("disable");
     }
 
     @Test
@@ -49,9 +129,9 @@ class LiveMigrationTest {
             call(target, "CreateTable", DEFINITION);
 
             try (LeasedPosition saved = LeasedPosition.acquire(nodes, SavedPosition.BUCKET, "copy", GIVE_UP)) {
-                LiveMigration standby =
-                        new LiveMigration(new SourceTable(source, 10, used -> {}), first, nodes, saved, GIVE_UP);
-                assertThatThrownBy(() -> standby.run(false)).hasMessageContaining("was deleted");
+                LiveMigration standby = new LiveMigration(
+                        new SourceTable(source, List.of("id"), 10, used -> {}), first, nodes, saved, GIVE_UP);
+                assertThatThrownBy(() -> standby.run(false, false)).hasMessageContaining("was deleted");
             }
             assertThat(target.count(1, count -> {})).isZero();
         }

@@ -60,7 +60,7 @@ class SignedAccessTest {
                 "AWS_ENDPOINT_URL",
                 owner.url() + "/elsewhere");
         TableClient source = new TableClient(
-                new DynamoDbEndpoint(owner.url(), "eu-west-1", environment),
+                new DynamoDbEndpoint(owner.url(), null, "eu-west-1", environment),
                 "missing",
                 "the source",
                 () -> Retries.within(Duration.ZERO));

@@ -121,17 +121,21 @@ class LiveMigrationIT {
     }
 
     @Test
-    void the_import_stops_when_its_table_is_deleted() throws Exception {
+    void the_import_stops_when_its_table_is_deleted_and_finish_ends_it_with_the_stream_enabled() throws Exception {
         try (TestCluster cluster = cluster("deleted", NODES)) {
             DynamoDbClient sdk = DynamoDb.at(cluster.node(1), "any", "any");
             create(cluster, sdk, 1);
             String url = cluster.node(1).url();
-            Process command = begin("import --table copy --follow orders --source-endpoint " + url + " -u " + url);
+            String follow = "import --table copy --follow orders --source-endpoint " + url + " -u " + url;
+            Process command = begin(follow);
             until(command, () -> log(command).contains("all items are copied"));
             sdk.deleteTable(table -> table.tableName("copy"));
             sdk.createTable(DynamoDb.simpleTable("copy").build());
 
             assertThat(awaitStatus(command, 4)).contains("was deleted during the import");
+
+            Process finishing = begin(follow + " --finish --verify --source-stream-endpoint " + url);
+            assertThat(awaitStatus(finishing, 0)).contains("compared 1 record", "0 missing, 0 different, 0 extra");
         }
     }
 

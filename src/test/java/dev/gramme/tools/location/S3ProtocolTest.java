@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.rest.RestClient.RequestFailedException;
+import dev.gramme.tools.rest.Retries;
 import dev.gramme.tools.table.TableClient;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The answers of S3 and of the credential services that a healthy server on loopback never gives. */
 class S3ProtocolTest {
@@ -214,19 +217,94 @@ class S3ProtocolTest {
     }
 
     @Test
-    void dynamodb_has_a_second_host_for_streams_and_a_server_error_is_an_answer() throws IOException {
+    void a_server_error_of_dynamodb_is_an_answer() throws IOException {
         environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "dummy", "AWS_SECRET_ACCESS_KEY", "dummy"));
-        assertThat(DynamoDbEndpoint.amazonUrl("DynamoDBStreams_20120810.GetRecords", "eu-west-1"))
-                .isEqualTo("https://streams.dynamodb.eu-west-1.amazonaws.com/");
-        assertThat(DynamoDbEndpoint.amazonUrl("DynamoDB_20120810.Scan", "cn-north-1"))
-                .isEqualTo("https://dynamodb.cn-north-1.amazonaws.com.cn/");
-        DynamoDbEndpoint endpoint = new DynamoDbEndpoint(url, null, environment);
+        DynamoDbEndpoint endpoint = new DynamoDbEndpoint(url, null, null, environment);
         answer(503, "busy");
         assertThat(endpoint.send("Scan", "", Bytes.utf8("{}")))
                 .isEqualTo(new TableClient.Answer(503, Bytes.utf8("busy")));
         // Without another answer, the server closes the connection.
         assertThatThrownBy(() -> endpoint.send("Scan", "", Bytes.utf8("{}")))
                 .isInstanceOf(RequestFailedException.class);
+    }
+
+    private void writeToken(String token) throws IOException {
+        file(
+                "AWS_SHARED_CREDENTIALS_FILE",
+                "[default]\naws_access_key_id=mine\naws_secret_access_key=s\naws_session_token=" + token + "\n");
+    }
+
+    private TableClient table() throws IOException {
+        return new TableClient(
+                new DynamoDbEndpoint(url, null, null, environment),
+                "orders",
+                "the source",
+                () -> new Retries(0, failure -> !answers.isEmpty()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ExpiredTokenException", "UnrecognizedClientException"})
+    void dynamodb_gets_the_new_token_of_the_file_once_it_refuses_the_old_one(String type) throws IOException {
+        writeToken("old-token");
+        TableClient table = table();
+        answer(200, "{}");
+        table.call("Scan", table.request());
+        writeToken("new-token");
+        answer(400, "{\"__type\":\"com.amazon.coral.service#" + type + "\"}");
+        answer(200, "{}");
+
+        table.call("Scan", table.request());
+
+        assertThat(requests).map(request -> request.contains("new-token")).containsExactly(false, false, true);
+    }
+
+    @Test
+    void credentials_that_never_worked_or_cannot_change_are_not_tried_again() throws IOException {
+        writeToken("wrong");
+        answer(400, "{\"__type\":\"UnrecognizedClientException\"}", "{\"__type\":\"ExpiredTokenException\"}", "");
+        assertThatThrownBy(() -> table().call("Scan", TableClient.object()))
+                .isInstanceOf(TableClient.RefusedException.class);
+        environment.putAll(Map.of("AWS_ACCESS_KEY_ID", "dummy", "AWS_SECRET_ACCESS_KEY", "dummy"));
+        assertThatThrownBy(() -> table().call("Scan", TableClient.object()))
+                .isInstanceOf(TableClient.RefusedException.class);
+        assertThat(requests).hasSize(2);
+    }
+
+    @Test
+    void s3_gets_the_new_token_of_the_file_once_it_refuses_the_old_one() throws IOException {
+        writeToken("old-token");
+        Location location = new S3Prefix(new Address("s3://backups/shop"), null, environment);
+        answer(200, "");
+        location.touch("f");
+        writeToken("new-token");
+        answer(400, "<Error><Code>ExpiredToken</Code></Error>");
+        answer(200, "");
+
+        location.touch("f");
+
+        assertThat(requests).map(request -> request.contains("new-token")).containsExactly(false, false, true);
+    }
+
+    @Test
+    void a_file_that_is_being_rewritten_does_not_lead_to_the_role_of_the_container() throws IOException {
+        environment.put("AWS_CONTAINER_CREDENTIALS_FULL_URI", url + "/credentials");
+        answer(200, JSON);
+        writeToken("old-token");
+        AwsCredentials credentials = credentials();
+        credentials.get();
+        file("AWS_SHARED_CREDENTIALS_FILE", "");
+        credentials.markRefused(true);
+
+        assertThat(credentials.get().accessKey()).isEqualTo("mine");
+    }
+
+    @Test
+    void a_profile_with_sso_is_told_to_use_a_process() throws IOException {
+        environment.put("AWS_PROFILE", "work");
+        file("AWS_CONFIG_FILE", "[profile work]\nsso_session = shop\n");
+
+        assertThatThrownBy(() -> credentials().get())
+                .hasMessageEndingWith("credential_process = aws configure export-credentials --profile work");
     }
 
     @Test

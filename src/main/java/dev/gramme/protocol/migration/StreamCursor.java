@@ -1,0 +1,127 @@
+package dev.gramme.protocol.migration;
+
+import dev.gramme.model.table.Item;
+import dev.gramme.protocol.migration.CopyPosition.InShard;
+import dev.gramme.protocol.migration.LiveSource.Listing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Finds the shards of the source's stream, and reads each with a {@link ShardCursor}. */
+final class StreamCursor {
+    /** New shards normally follow the end of their parent, which causes a listing at once. */
+    private static final long LIST_EVERY_MILLIS = 5_000;
+
+    /** A shard that one listing omits then seems younger than it is by at most this, which the margin covers. */
+    private static final long LIST_TWICE_AFTER_MILLIS = TimeUnit.MINUTES.toMillis(15);
+
+    private final LiveSource source;
+    private final String stream;
+    private final LiveCopy.Effects effects;
+    private final SortedMap<String, ShardCursor> cursors = new TreeMap<>();
+    private long listedMillis;
+    private boolean mustList = true;
+    private boolean areAllShardsKnown;
+    private long lagMillis;
+
+    StreamCursor(LiveSource source, LiveCopy.Effects effects, CopyPosition position) {
+        this.source = source;
+        this.stream = position.stream();
+        this.effects = effects;
+        this.listedMillis = position.listedMillis();
+        position.shards().forEach((id, at) -> cursors.put(id, new ShardCursor(id, at)));
+    }
+
+    /** Reads a page of each unfinished shard, and returns the keys of its records. */
+    List<Item> advance() {
+        long nowMillis = effects.wallMillis();
+        if (mustList || Math.abs(nowMillis - listedMillis) >= LIST_EVERY_MILLIS) {
+            list(nowMillis);
+        }
+        List<ShardCursor> unfinished = unfinished();
+        effects.forEach(unfinished, cursor -> cursor.advance(source, stream, nowMillis));
+        mustList = unfinished().isEmpty() || unfinished.stream().anyMatch(ShardCursor::mayHaveClosed);
+        lagMillis = 0;
+        List<Item> keys = new ArrayList<>();
+        for (ShardCursor cursor : unfinished) {
+            cursor.page().forEach(record -> keys.add(record.key()));
+            if (!cursor.page().isEmpty()) {
+                lagMillis = Math.max(
+                        lagMillis, effects.wallMillis() - cursor.position().recordMillis());
+            }
+        }
+        return keys;
+    }
+
+    private void list(long nowMillis) {
+        Listing first = source.shards(stream);
+        // The status may be newer than the shards in the same answer, and a listing is no snapshot. Ask again wherever
+        // a
+        // shard that it lacks would never be read.
+        boolean needsSecond = first.isDisabled() || nowMillis - listedMillis > LIST_TWICE_AFTER_MILLIS;
+        Listing second = needsSecond ? source.shards(stream) : first;
+        learn(first);
+        learn(second);
+        Set<String> listed = second.shards().keySet();
+        if (listed.isEmpty()) {
+            return;
+        }
+        areAllShardsKnown |= first.isDisabled() && listed.equals(first.shards().keySet());
+        cursors.entrySet()
+                .removeIf(each -> !listed.contains(each.getKey())
+                        && (each.getValue().position().hasEnded()
+                                || each.getValue().isGone()));
+        listedMillis = nowMillis;
+    }
+
+    /** Every field of a shard is optional, so its child and the stream's status also count as signs that it is closed. */
+    private void learn(Listing listing) {
+        listing.shards()
+                .keySet()
+                .forEach(id -> cursors.putIfAbsent(id, new ShardCursor(id, InShard.beginning(listedMillis))));
+        if (listing.isDisabled()) {
+            cursors.values().forEach(cursor -> cursor.markClosed(""));
+        }
+        listing.shards().values().forEach(shard -> markClosed(shard.parent(), ""));
+        listing.shards().forEach((id, shard) -> {
+            if (!shard.endingSequence().isEmpty()) {
+                markClosed(id, shard.endingSequence());
+            }
+        });
+    }
+
+    private void markClosed(String id, String endingSequence) {
+        if (cursors.get(id) instanceof ShardCursor cursor) {
+            cursor.markClosed(endingSequence);
+        }
+    }
+
+    private List<ShardCursor> unfinished() {
+        return cursors.values().stream()
+                .filter(cursor -> !cursor.position().hasEnded())
+                .toList();
+    }
+
+    /** Whether the stream is disabled, and {@link #advance} has returned all its records. */
+    boolean hasEnded() {
+        return areAllShardsKnown && unfinished().isEmpty();
+    }
+
+    /** The age of the last page's newest record in the shard that is furthest behind; 0 if all pages were empty. */
+    long lagMillis() {
+        return lagMillis;
+    }
+
+    long listedMillis() {
+        return listedMillis;
+    }
+
+    SortedMap<String, InShard> positions() {
+        SortedMap<String, InShard> positions = new TreeMap<>();
+        cursors.forEach((id, cursor) -> positions.put(id, cursor.position()));
+        return positions;
+    }
+}
