@@ -77,7 +77,7 @@ final class StreamCursor {
         listedMillis = nowMillis;
     }
 
-    /** Every field of a shard is optional, so its child and the stream's status also count as signs that it is closed. */
+    /** Every field of a shard is optional, so its child and the stream's status also show that it is closed. */
     private void learn(Listing listing) {
         listing.shards()
                 .keySet()

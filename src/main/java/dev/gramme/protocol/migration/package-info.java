@@ -9,7 +9,7 @@
  * {@link CopyPosition} therefore tracks the time of the oldest change that may be unread, and the copy stops before
  * that change can expire.
  *
- * <p>A copy ends in one of two ways. Either the stream is disabled, and {@link StreamCursor} has read each of its shards
+ * <p>A copy ends in one of two ways. Either the stream is disabled, and {@link StreamCursor} has read each shard
  * to the end, or the user has stopped the writers, and {@link TableRepair} has compared all items.
  */
 @NullMarked

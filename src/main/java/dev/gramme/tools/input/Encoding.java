@@ -69,7 +69,7 @@ record Encoding(Charset charset, int markBytes) {
         return utf16;
     }
 
-    /** Whether the bytes make more sense as text of one byte per letter, in which a few zeros lie on one side by chance. */
+    /** Whether this is rather text of one byte per letter, whose few zeros lie on one side by chance. */
     private static boolean hasStrayZeros(byte[] first, Charset utf16) {
         String bytes = new String(first, StandardCharsets.ISO_8859_1);
         if (bytes.lines().count() > 2 && new String(first, utf16).lines().count() == 1) {

@@ -56,8 +56,8 @@ final class AwsCredentials {
     }
 
     /**
-     * Makes the next request look for credentials again, and returns whether it is worth sending. It is not if they come
-     * from the environment, which can't change, or if they may have been wrong from the start.
+     * Makes the next request look for credentials again, and returns whether it is worth sending. It is not if they
+     * come from the environment, which can't change, or if they may have been wrong from the start.
      */
     synchronized boolean markRefused(boolean haveExpired) {
         isRefused = true;

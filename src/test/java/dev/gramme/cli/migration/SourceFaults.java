@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Spoils the answers of an {@link AwsModel}, as AWS's API reference allows, or as emulators and proxies are reported to.
+ * Spoils the answers of an {@link AwsModel}, as AWS's API reference allows, or as emulators and proxies do.
  *
  * <p>No client can cope with a source that keeps giving the same plausible but false answer. So this one ends a closed
  * shard early, or denies a position, at most twice before it returns a record of that shard or its true end, and omits
