@@ -554,7 +554,7 @@
       </properties>
     </profile>
 
-    <!-- GraalVM's default target, x86-64-v3, lacks the instructions for AES-GCM, which TLS and transport.MessageSeal
+    <!-- GraalVM's default target, x86-64-v3, lacks the instructions for AES-GCM, which TLS and MessageSeal
          use. Without them, AES-GCM is about 60 times slower. -->
     <profile>
       <id>native-aes</id>

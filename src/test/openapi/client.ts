@@ -89,6 +89,7 @@ export async function useAll(baseUrl: string): Promise<string> {
   const diagnosis = await client.GET("/v1/cluster/doctor");
   const bundle = await client.GET("/v1/cluster/doctor/bundle");
   check(diagnosis.data?.seenBy === "n1" && bundle.data?.top.keysHidden === true, "doctor");
+  await client.GET("/v1/cluster/doctor/probes");
   const ring = await client.GET("/v1/cluster/ring");
   const owners: string[] | undefined = ring.data?.owners[0];
   await client.GET("/v1/ring");

@@ -960,6 +960,21 @@ paths:
                   - {from: n1, roundTripMillis: {n2: 0.21}, troubled: [], unreachable: []}
                   - {from: n2, roundTripMillis: {n1: 0.24}, troubled: [], unreachable: []}
         "503": {$ref: "#/components/responses/unavailable"}
+  /v1/cluster/doctor/probes:
+    get:
+      tags: [cluster]
+      operationId: probes
+      summary: Have the members try their links
+      description: |
+        Each member exchanges a large message with each other one over a new connection, and connects to the URLs that they advertise. That
+        stores nothing, and takes up to five seconds. `gramme doctor` turns the results into findings.
+      responses:
+        "200":
+          description: The results of all members that answered.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Probes"}
+        "503": {$ref: "#/components/responses/unavailable"}
   /v1/cluster/doctor/bundle:
     get:
       tags: [cluster]

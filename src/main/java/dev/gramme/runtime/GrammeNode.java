@@ -311,7 +311,10 @@ public class GrammeNode implements LocalNode {
 
     @Override
     public Optional<Objection> readyObstacle() {
-        return running().parts.following.flatMap(FollowLoop::readyObstacle);
+        NodeParts parts = running().parts;
+        return parts.following
+                .flatMap(FollowLoop::readyObstacle)
+                .or(() -> parts.vitals.unresolvedStart().map(Objection::new));
     }
 
     @Override

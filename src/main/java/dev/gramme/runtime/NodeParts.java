@@ -16,6 +16,7 @@ import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;
 import dev.gramme.protocol.dataplane.background.BackgroundController;
 import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.doctor.LocalProbes;
 import dev.gramme.runtime.doctor.NodeFacts;
 import dev.gramme.runtime.follow.FollowLoop;
 import dev.gramme.runtime.follow.PodObserver;
@@ -42,7 +43,9 @@ import dev.gramme.runtime.traffic.ClusterTop;
 import dev.gramme.runtime.traffic.TrafficTimer;
 import dev.gramme.runtime.vitals.Absences;
 import dev.gramme.runtime.vitals.MachineSensors;
+import dev.gramme.runtime.vitals.NameLookups;
 import dev.gramme.runtime.vitals.NodeSensors;
+import dev.gramme.runtime.vitals.UnresolvedStart;
 import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.Durability;
 import dev.gramme.storage.NodeStorage;
@@ -148,8 +151,10 @@ final class NodeParts {
         settingsWatch = new SettingsWatch(settings.announced(), control, reports, vertx);
         changes = new ChangesLoop(settings.self(), loops, control, environment, vertx);
         TransactionLoop transactions = new TransactionLoop(settings.self(), loops, environment, vertx);
+        NameLookups names = NameLookups.of(settings.names());
         peerBridge = PeerBridge.open(
                 settings,
+                names,
                 certificates,
                 vertx,
                 new MessageRouter(loops, control, reports, changes, transactions, this::memberStopped));
@@ -159,7 +164,7 @@ final class NodeParts {
         // Timers and background jobs.
         seeds = new SeedResolver(
                 settings.initialMembership().seeds(),
-                settings.names(),
+                names,
                 addresses -> control.execute(new ControlEvent.SeedsResolved(addresses)));
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
         backupAge = new BackupAge(storage.lastBackupFile(), vertx);
@@ -187,6 +192,8 @@ final class NodeParts {
                         peerBridge.transport(),
                         bulkDeletes,
                         absences,
+                        new UnresolvedStart(
+                                HostAndPort.parse(controlSettings.bridge()).host(), names),
                         machine,
                         vertx);
         problemSources = new ProblemSources(
@@ -274,6 +281,7 @@ final class NodeParts {
         seeds.start(environment.stopOnFailureOf("looking up the seeds"));
         storageWatch.start();
         reports.provide(NodeFacts.TOPIC, facts);
+        reports.provide(LocalProbes.TOPIC, new LocalProbes(settings.self(), control, peerBridge.transport())::run);
         settingsWatch.start();
         newKeyWatch.start();
         bulkDeletes.start();

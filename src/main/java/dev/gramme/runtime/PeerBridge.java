@@ -49,7 +49,11 @@ final class PeerBridge implements Bridge, AutoCloseable {
 
     /** @throws StartRefusedException if the node can't listen at its address */
     static PeerBridge open(
-            ServerSettings settings, NodeCertificates certificates, Vertx vertx, MessageRouter messageRouter) {
+            ServerSettings settings,
+            PeerTransport.NameService names,
+            NodeCertificates certificates,
+            Vertx vertx,
+            MessageRouter messageRouter) {
         TransportSettings transport = TransportSettings.of(
                 settings.self(), settings.bind(), settings.clusterKeys().toArray(Bytes[]::new));
         if (certificates.forNodes().isPresent()) {
@@ -59,12 +63,7 @@ final class PeerBridge implements Bridge, AutoCloseable {
             return new PeerBridge(
                     settings.self(),
                     messageRouter,
-                    PeerTransport.open(
-                                    vertx,
-                                    transport,
-                                    settings.names(),
-                                    messageRouter::received,
-                                    messageRouter::undeliverable)
+                    PeerTransport.open(vertx, transport, names, messageRouter::received, messageRouter::undeliverable)
                             .toCompletionStage()
                             .toCompletableFuture()
                             .get(OPEN_TIMEOUT_SECONDS, TimeUnit.SECONDS));

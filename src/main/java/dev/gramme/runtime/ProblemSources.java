@@ -80,6 +80,8 @@ final class ProblemSources {
         vitals.shutOut().map(Rule.NOT_ACCEPTED::problem).ifPresent(problems::add);
         cluster.disputes().problem().map(Rule.FOREIGN_VOLUME::problem).ifPresent(problems::add);
         vitals.inboundBlock().map(Rule.INBOUND_BLOCKED::problem).ifPresent(problems::add);
+        vitals.largeMessageBlock().map(Rule.LARGE_MESSAGES_LOST::problem).ifPresent(problems::add);
+        vitals.unresolvedStart().map(Rule.NAME_NOT_RESOLVED::problem).ifPresent(problems::add);
         NodeHealth.ofDisk(storage.status()).ifPresent(problems::add);
         if (!antiEntropy.lostPartitions().isEmpty()) {
             problems.add(Rule.DATA_LOST.problem(AntiEntropy.DATA_LOST));

@@ -10,6 +10,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.UnsupportedMessageException;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.seal.MessageSeal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -9,7 +9,9 @@ import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Set;
+import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,9 @@ final class BridgeFrames {
     static final String MESSAGE = "message";
     /** A field of error frames; false if the connection stays open. */
     static final String FATAL = "fatal";
+
+    /** A field of a connection's first frame. */
+    private static final String CHECKSUM = "crc";
 
     private static final byte[] SEND_START = ascii("{\"type\":\"send\",\"address\":\"" + ADDRESS + "\",\"body\":\"");
     private static final byte[] SEND_END = ascii("\"}");
@@ -75,6 +80,31 @@ final class BridgeFrames {
                 .put(SEND_START)
                 .array();
         return Buffer.buffer(Unpooled.wrappedBuffer(start, base64, SEND_END));
+    }
+
+    /**
+     * Returns a frame that sends a batch with its checksum. If the seal then fails, the receiver can tell damage from
+     * another cluster key.
+     */
+    static Buffer sendWithChecksum(ByteBuffer batch) {
+        String body = Base64.getEncoder().encodeToString(Arrays.copyOf(batch.array(), batch.limit()));
+        return frame(new JsonObject()
+                .put("type", "send")
+                .put("address", ADDRESS)
+                .put("body", body)
+                .put(CHECKSUM, checksum(body))
+                .encode());
+    }
+
+    /** Whether the frame has a checksum that its body does not match. */
+    static boolean failsChecksum(JsonObject frame, String body) {
+        return frame.getValue(CHECKSUM) instanceof Number sent && sent.longValue() != checksum(body);
+    }
+
+    private static long checksum(String body) {
+        CRC32 crc = new CRC32();
+        crc.update(ascii(body));
+        return crc.getValue();
     }
 
     /** The size of the frame that sends this batch, with its header. */

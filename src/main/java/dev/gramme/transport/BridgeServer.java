@@ -24,6 +24,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ final class BridgeServer {
     private final BatchFormat format;
     private final Consumer<Batch> receiver;
     private final Consumer<NodeId> onWrongKey;
+    private final BiFunction<NodeId, Message.LinkProbe, Message.LinkProbeReply> probes;
     private final InboundLimits limits;
     private final Map<NetSocket, InboundConnection> connections = new IdentityHashMap<>();
     private final TcpEventBusBridge bridge;
@@ -70,7 +72,8 @@ final class BridgeServer {
             @Nullable TlsConnections tls,
             InboundLimits limits,
             Consumer<Batch> receiver,
-            Consumer<NodeId> onWrongKey) {
+            Consumer<NodeId> onWrongKey,
+            BiFunction<NodeId, Message.LinkProbe, Message.LinkProbeReply> probes) {
         this.loop = loop;
         this.localAddress = BridgeFrames.ADDRESS + (loop.number() == 0 ? "" : "." + loop.number());
         this.counts = loop.counts();
@@ -79,6 +82,7 @@ final class BridgeServer {
         this.limits = limits;
         this.receiver = receiver;
         this.onWrongKey = onWrongKey;
+        this.probes = probes;
         this.format = loop.format();
         BridgeOptions permitted = new BridgeOptions()
                 .addInboundPermitted(new PermittedOptions().setAddress(localAddress))
@@ -119,7 +123,7 @@ final class BridgeServer {
      * @return whether there was such a connection
      */
     boolean answer(NodeId to, Message message) {
-        Buffer frame = BridgeFrames.message(format.write(to, List.of(MessageCodec.encode(message))));
+        Buffer frame = frameOf(to, message);
         boolean answered = false;
         for (InboundConnection connection : connections.values()) {
             answered |= connection.isFrom(to) && connection.answer(frame);
@@ -136,7 +140,7 @@ final class BridgeServer {
                 socket,
                 localAddress,
                 settings.bounds().maxFrameBytes(),
-                counts.receivedPings::increment,
+                counts,
                 why -> limits.frameRefused(socket, why));
         connection.guard();
         connections.put(socket, connection);
@@ -184,55 +188,72 @@ final class BridgeServer {
             return;
         }
 
-        String fault = findFault(event, connection);
-        if (fault == null) {
-            event.complete(true);
-        } else {
-            connection.refuse(fault);
+        JsonObject frame = event.getRawMessage();
+        Object address = frame.getValue("address");
+        if (frame.containsKey("headers") || frame.containsKey("replyAddress")) {
+            connection.refuse("a frame with headers or a reply address, which Gramme's nodes do not use");
+        } else if (!localAddress.equals(address) && !BridgeFrames.ADDRESS.equals(address)) {
+            if (address != null && connection.hasSender()) {
+                connection.refuseUnreadable("a frame for another address");
+            } else {
+                // The bridge itself answers pings, and denies other addresses.
+                event.complete(true);
+            }
+        } else if (event.type() != BridgeEventType.SEND || !(frame.getValue("body") instanceof String text)) {
+            connection.refuseUnreadable("a frame that sends no text to " + BridgeFrames.ADDRESS);
+        } else if (read(frame, text, connection) instanceof Batch batch) {
+            accepted(batch, event, connection);
         }
     }
 
-    /**
-     * Checks a frame, and replaces its body by the batch that it contains. Returns what is wrong; null if
-     * nothing is. The bridge itself denies frames for other addresses.
-     */
-    private @Nullable String findFault(BridgeEvent event, InboundConnection connection) {
-        JsonObject frame = event.getRawMessage();
-        if (frame.containsKey("headers") || frame.containsKey("replyAddress")) {
-            return "a frame with headers or a reply address, which Gramme's nodes do not use";
-        }
-        Object address = frame.getValue("address");
-        if (!localAddress.equals(address) && !BridgeFrames.ADDRESS.equals(address)) {
-            return null;
-        }
-        if (event.type() != BridgeEventType.SEND || !(frame.getValue("body") instanceof String text)) {
-            return "a frame that sends no text to " + BridgeFrames.ADDRESS;
-        }
+    /** Authenticates and decodes the body of a frame. If that fails, it cuts the connection and returns null. */
+    private @Nullable Batch read(JsonObject frame, String text, InboundConnection connection) {
         try {
             ByteBuffer decoded = connection.body();
-            Batch batch = format.read(
+            return format.read(
                     decoded == null ? BatchFormat.bytesOf(text) : decoded,
                     from -> loop.receiver().fragmentsOf(from, connection.number()));
-            frame.put("body", batch);
-            if (!connection.hasSender()) {
-                TransportBounds bounds = settings.bounds();
-                connection.allowSilence((long) SILENCE_FACTOR * bounds.silentMillis()
-                        + (long) PingSchedule.MAX_QUIET_TICKS * bounds.pingMillis());
-            }
-            connection.setLastSender(batch.from());
-            if (!batch.skipped().isEmpty()) {
-                connection.sendNotice(
-                        settings.self() + " skipped " + batch.skipped().size() + " of " + batch.messageCount()
-                                + " messages in a frame, first "
-                                + batch.skipped().getFirst().why());
+        } catch (MalformedException e) {
+            String why = String.valueOf(e.getMessage());
+            if (why.startsWith(BatchFormat.MISADDRESSED)) {
+                connection.refuse(why);
+            } else if (BridgeFrames.failsChecksum(frame, text)) {
+                connection.refuse(DamagedFrames.REASON + ", as its checksum shows");
+            } else {
+                if (e instanceof WrongKeyException wrongKey && !connection.hasSender()) {
+                    wrongKey.claimedSender().ifPresent(onWrongKey);
+                }
+                connection.refuseUnreadable(why);
             }
             return null;
-        } catch (WrongKeyException e) {
-            e.claimedSender().ifPresent(onWrongKey);
-            return e.getMessage();
-        } catch (MalformedException e) {
-            return e.getMessage();
         }
+    }
+
+    /** Passes a batch on to the event bus, or answers it if it is a probe. */
+    private void accepted(Batch batch, BridgeEvent event, InboundConnection connection) {
+        if (!connection.hasSender()) {
+            TransportBounds bounds = settings.bounds();
+            connection.allowSilence((long) SILENCE_FACTOR * bounds.silentMillis()
+                    + (long) PingSchedule.MAX_QUIET_TICKS * bounds.pingMillis());
+        }
+        if (batch.messages().size() == 1 && batch.messages().getFirst() instanceof Message.LinkProbe probe) {
+            connection.setLastSender(batch.from(), /* isProbe= */ true);
+            connection.answer(frameOf(batch.from(), probes.apply(batch.from(), probe)));
+            return;
+        }
+        connection.setLastSender(batch.from(), /* isProbe= */ false);
+        if (!batch.skipped().isEmpty()) {
+            connection.sendNotice(
+                    settings.self() + " skipped " + batch.skipped().size() + " of "
+                            + batch.messageCount() + " messages in a frame, first "
+                            + batch.skipped().getFirst().why());
+        }
+        event.getRawMessage().put("body", batch);
+        event.complete(true);
+    }
+
+    private Buffer frameOf(NodeId to, Message message) {
+        return BridgeFrames.message(format.write(to, List.of(MessageCodec.encode(message))));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.vertx.core.Future;
 import io.vertx.core.eventbus.EventBus;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ final class BridgeServers {
     private final @Nullable TlsConnections tls;
     private final Consumer<Batch> receiver;
     private final Consumer<NodeId> onWrongKey;
+    private final BiFunction<NodeId, Message.LinkProbe, Message.LinkProbeReply> probes;
     private final InboundLimits limits;
     private final List<BridgeServer> servers = new CopyOnWriteArrayList<>();
 
@@ -28,12 +30,14 @@ final class BridgeServers {
             List<TransportLoop> loops,
             @Nullable TlsConnections tls,
             Consumer<Batch> receiver,
-            Consumer<NodeId> onWrongKey) {
+            Consumer<NodeId> onWrongKey,
+            BiFunction<NodeId, Message.LinkProbe, Message.LinkProbeReply> probes) {
         this.loops = loops;
         this.eventBus = loops.getFirst().vertx().eventBus();
         this.tls = tls;
         this.receiver = receiver;
         this.onWrongKey = onWrongKey;
+        this.probes = probes;
         this.limits = new InboundLimits(
                 loops.getFirst().settings().bounds(), loops.getFirst().counts());
     }
@@ -54,7 +58,7 @@ final class BridgeServers {
     }
 
     private Future<Integer> listenOn(TransportLoop loop) {
-        BridgeServer server = new BridgeServer(loop, tls, limits, receiver, onWrongKey);
+        BridgeServer server = new BridgeServer(loop, tls, limits, receiver, onWrongKey, probes);
         servers.add(server);
         return server.listen();
     }

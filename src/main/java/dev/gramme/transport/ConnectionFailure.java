@@ -1,7 +1,9 @@
 package dev.gramme.transport;
 
 import io.netty.handler.ssl.NotSslRecordException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.security.cert.CertificateException;
+import javax.crypto.AEADBadTagException;
 import javax.net.ssl.SSLException;
 
 /** Explains why a connection failed. TLS exceptions bury the reason in their chain of causes. */
@@ -11,6 +13,9 @@ final class ConnectionFailure {
     private ConnectionFailure() {}
 
     static String describe(Throwable failure) {
+        if (isDamage(failure)) {
+            return "a TLS record was damaged in transit";
+        }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String message = String.valueOf(cause.getMessage());
             if (cause instanceof CertificateException) {
@@ -18,6 +23,9 @@ final class ConnectionFailure {
             }
             if (cause instanceof NotSslRecordException) {
                 return "it does not use TLS, and this node does (--tls)";
+            }
+            if (cause instanceof SslHandshakeTimeoutException) {
+                return "the TLS handshake timed out, as it does if a process hangs or the network drops large packets";
             }
             if (message.contains("Empty client certificate chain")) {
                 return "it showed no certificate";
@@ -29,8 +37,22 @@ final class ConnectionFailure {
         return String.valueOf(failure.getMessage());
     }
 
+    /** Whether a TLS record has failed its integrity check, at this end or at the other. */
+    static boolean isDamage(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof AEADBadTagException
+                    || String.valueOf(cause.getMessage()).contains(ALERT + "bad_record_mac")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns the cause and the remedy if the two sides disagree about TLS; empty after any other failure. */
     static String refusal(Throwable failure) {
+        if (isDamage(failure)) {
+            return "";
+        }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException
                     || cause instanceof NotSslRecordException

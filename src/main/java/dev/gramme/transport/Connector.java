@@ -50,7 +50,8 @@ final class Connector {
                         : Future.failedFuture(failure));
     }
 
-    private Future<NetSocket> open(HostAndPort address) {
+    /** Connects without TLS. */
+    Future<NetSocket> open(HostAndPort address) {
         String host = address.host();
         if (NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)) {
             return client.connect(address.port(), host);

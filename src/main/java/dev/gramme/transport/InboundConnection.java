@@ -45,9 +45,10 @@ final class InboundConnection extends ByteToMessageDecoder {
     private final byte[] sendWithoutBody;
     private final int maxFrameBytes;
     private final Predicate<String> onRefusal;
-    private final Runnable onPing;
+    private final TransportCounts counts;
     private final TokenBucket notices = new TokenBucket(1, System.nanoTime());
     private boolean plain;
+    private boolean isProbe;
     private @Nullable NodeId lastSender;
     private byte[] scratch = new byte[4 << 10];
     private @Nullable ByteBuffer body;
@@ -60,9 +61,13 @@ final class InboundConnection extends ByteToMessageDecoder {
      *     told the reason
      */
     InboundConnection(
-            NetSocket socket, String localAddress, int maxFrameBytes, Runnable onPing, Predicate<String> onRefusal) {
+            NetSocket socket,
+            String localAddress,
+            int maxFrameBytes,
+            TransportCounts counts,
+            Predicate<String> onRefusal) {
         this.sendWithoutBody = BridgeFrames.sendWithoutBody(localAddress);
-        this.onPing = onPing;
+        this.counts = counts;
         this.socket = socket;
         this.maxFrameBytes = maxFrameBytes;
         this.onRefusal = onRefusal;
@@ -94,6 +99,32 @@ final class InboundConnection extends ByteToMessageDecoder {
         }
     }
 
+    /**
+     * Refuses a frame that can't be read. If a node has sent valid batches over this connection, it has the right key
+     * and speaks the protocol, so the bytes have changed on their way.
+     */
+    void refuseUnreadable(String why) {
+        if (lastSender != null && !refused) {
+            counts.damagedFrames.add(lastSender, System.nanoTime());
+            refuse(DamagedFrames.REASON + ", after valid ones on the same connection");
+        } else {
+            refuse(why);
+        }
+    }
+
+    /** With TLS, damage shows before there is a frame. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        if (ConnectionFailure.isDamage(failure)) {
+            refuseUnreadable(DamagedFrames.REASON);
+        } else if (refused || isProbe) {
+            // The rest of a damaged stream is garbage, and a probe may hang up at any time. Neither is an error here.
+            context.close();
+        } else {
+            context.fireExceptionCaught(failure);
+        }
+    }
+
     /** Notes that the connection does not use TLS. */
     void setPlain() {
         plain = true;
@@ -119,13 +150,14 @@ final class InboundConnection extends ByteToMessageDecoder {
         return lastSender != null;
     }
 
-    /** Notes the sender of the last batch. */
-    void setLastSender(NodeId sender) {
+    /** Notes the sender of the last batch, and whether that was a {@link LinkProbe}. */
+    void setLastSender(NodeId sender, boolean isProbe) {
         lastSender = sender;
+        this.isProbe = isProbe;
     }
 
     boolean isFrom(NodeId sender) {
-        return sender.equals(lastSender) && !refused;
+        return sender.equals(lastSender) && !refused && !isProbe;
     }
 
     /**
@@ -165,9 +197,10 @@ final class InboundConnection extends ByteToMessageDecoder {
         if (length >>> 16 == START_OF_TLS) {
             refuse("the beginning of TLS, and this node has no certificate: start it with --tls");
         } else if (length < MIN_FRAME_BYTES || length > maxFrameBytes) {
-            refuse("a frame of " + Integer.toUnsignedString(length) + " bytes announced, but " + MIN_FRAME_BYTES
-                    + " to " + maxFrameBytes
-                    + " are allowed: this port uses the protocol of the Vert.x event-bus bridge");
+            refuseUnreadable(
+                    "a frame of " + Integer.toUnsignedString(length) + " bytes announced, but " + MIN_FRAME_BYTES
+                            + " to " + maxFrameBytes
+                            + " are allowed: this port uses the protocol of the Vert.x event-bus bridge");
         } else if (in.readableBytes() >= BridgeFrames.HEADER_BYTES + length) {
             pass(context, in.readSlice(BridgeFrames.HEADER_BYTES + length));
         }
@@ -178,11 +211,11 @@ final class InboundConnection extends ByteToMessageDecoder {
         body = decodeBody(frame);
         String fault = body == null ? BridgeFrames.faultOf(frame) : null;
         if (fault != null) {
-            refuse(fault);
+            refuseUnreadable(fault);
             return;
         }
         if (body == null) {
-            onPing.run();
+            counts.receivedPings.increment();
         }
         context.fireChannelRead(body == null ? frame.retain() : Unpooled.wrappedBuffer(sendWithoutBody));
         body = null;

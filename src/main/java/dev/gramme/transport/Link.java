@@ -4,6 +4,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.link.SendWindow;
 import dev.gramme.rate.PeriodicTimer;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -40,6 +41,11 @@ final class Link {
 
         /** The peer reports that it skipped messages. */
         void messagesSkipped(String notice);
+
+        /** The peer has sent a batch back over this connection. */
+        default void answered(String body, TransportLoop loop) {
+            loop.receiver().receiveAnswer(body, loop.format());
+        }
 
         /** There may be room for more frames again. */
         void writable();
@@ -104,6 +110,7 @@ final class Link {
     private boolean refused;
     private String refusal = "";
     private boolean isSilent;
+    private boolean isDamaged;
     private boolean open;
     private boolean ended;
 
@@ -134,12 +141,23 @@ final class Link {
         return refused;
     }
 
+    /** Whether the link has ended because a ping was not answered in time. */
+    boolean isSilent() {
+        return isSilent;
+    }
+
+    /** Whether the link has ended because either side received damaged bytes. */
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
     /** See {@link PeerStatus#refusal}. A reset may have swallowed the reason, so then the earlier one stands. */
     String refusal(String earlier) {
-        return refusal.isEmpty() && !refused && !isSilent ? earlier : refusal;
+        return refusal.isEmpty() && !refused && !isSilent && !isDamaged ? earlier : refusal;
     }
 
     private void failed(Throwable failure) {
+        isDamaged = ConnectionFailure.isDamage(failure);
         refusal = ConnectionFailure.refusal(failure);
         end("the connection failed: " + ConnectionFailure.describe(failure));
     }
@@ -159,7 +177,9 @@ final class Link {
     /** Sends a {@linkplain BatchFormat#seal sealed batch}. */
     void write(ByteBuffer batch) {
         NetSocketInternal channel = (NetSocketInternal) socket;
-        ByteBuf frame = BridgeFrames.send(batch, channel.channelHandlerContext().alloc());
+        ByteBuf frame = writtenBytes == 0 && owner.peerFormat() >= Formats.LINK_PROBES
+                ? Unpooled.wrappedBuffer(BridgeFrames.sendWithChecksum(batch).getBytes())
+                : BridgeFrames.send(batch, channel.channelHandlerContext().alloc());
         int frameBytes = frame.readableBytes();
         channel.writeMessage(frame);
         schedule.frameWritten();
@@ -273,9 +293,13 @@ final class Link {
             if (type.equals("pong")) {
                 pong();
             } else if (type.equals(BridgeFrames.MESSAGE) && frame.getValue("body") instanceof String body) {
-                loop.receiver().receiveAnswer(body, loop.format());
+                owner.answered(body, loop);
             } else if (type.equals(BridgeFrames.ERROR) && Boolean.FALSE.equals(frame.getValue(BridgeFrames.FATAL))) {
                 owner.messagesSkipped(shortened(frame.getString("message", "")));
+            } else if (type.equals(BridgeFrames.ERROR)
+                    && frame.getString("message", "").startsWith(DamagedFrames.REASON)) {
+                isDamaged = true;
+                end("it has received " + shortened(frame.getString("message", "")));
             } else if (type.equals(BridgeFrames.ERROR)) {
                 refused = true;
                 String error = shortened(frame.getString("message", ""));

@@ -75,6 +75,7 @@ public final class PeerTransport implements AutoCloseable {
     private final @Nullable TlsConnections tls;
     private final Peers peers;
     private final UnidentifiedPeers unidentifiedPeers;
+    private final LinkProbes probes;
     private volatile int port;
     private @Nullable Future<Void> stopped;
 
@@ -98,7 +99,8 @@ public final class PeerTransport implements AutoCloseable {
         this.loops = createLoops(contextsOf(vertx));
         this.peers = new Peers(settings.self(), loops);
         this.unidentifiedPeers = new UnidentifiedPeers(loops.getFirst());
-        this.servers = new BridgeServers(loops, tls, this::received, peers::wrongKeySeen);
+        this.probes = new LinkProbes(loops, peers);
+        this.servers = new BridgeServers(loops, tls, this::received, peers::wrongKeySeen, probes::answer);
     }
 
     private static List<Context> contextsOf(VertxInternal vertx) {
@@ -215,6 +217,10 @@ public final class PeerTransport implements AutoCloseable {
                     + " can't be sent to the unknown node at " + address + ": only messages between members can");
         }
         loops.getFirst().run(() -> unidentifiedPeers.send(address, control));
+    }
+
+    public LinkProbes probes() {
+        return probes;
     }
 
     /**

@@ -29,6 +29,8 @@ public final class TransportCounts {
     public final LongAdder malformedMessages = new LongAdder();
     /** Invalid, too long, wrongly sealed, or for another node; each ended its connection. */
     public final LongAdder refusedFrames = new LongAdder();
+    /** The refused frames that had been damaged in transit. */
+    public final DamagedFrames damagedFrames = new DamagedFrames();
     /** Beyond {@link TransportBounds#maxInboundConnections}. */
     public final LongAdder refusedConnections = new LongAdder();
     /** Failed TLS handshakes, for example because of a certificate. */

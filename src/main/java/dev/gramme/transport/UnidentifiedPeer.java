@@ -5,6 +5,7 @@ import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.seal.MessageSeal;
 import io.vertx.core.net.NetSocket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -51,7 +51,7 @@
  * <h2>Security</h2>
  *
  * <p>The bridge works in one direction, so a challenge is not possible. Instead, each frame has an HMAC or a GMAC under
- * the cluster key, which covers sender and receiver ({@link MessageSeal}). An attacker who can read the network can
+ * the cluster key, which covers sender and receiver ({@link dev.gramme.transport.seal}). An attacker who can read the network can
  * replay a frame to its original receiver. That does no harm, because every message may arrive twice.
  *
  * <p>{@linkplain TlsConnections TLS} encrypts the traffic. Both sides present a {@linkplain dev.gramme.tls
@@ -60,6 +60,14 @@
  *
  * <p>Before a connection is cut, the refused node is told the reason in an {@code err} frame of the bridge, because
  * that side can act on it.
+ *
+ * <h2>Damage and probes</h2>
+ *
+ * <p>A seal also fails if the network has changed a bit and TCP's checksum has missed it. A process never changes its
+ * key, so after a valid batch on the same connection that is damage. The first frame carries a checksum for the same
+ * purpose. {@link DamagedFrames} counts them.
+ *
+ * <p>A {@link LinkProbe} tries a link on a connection of its own, and is answered over that connection.
  *
  * <h2>Looks odd, is right</h2>
  *

@@ -174,6 +174,7 @@ class ProbesTest {
             "/v1/cluster/status get",
             "/v1/cluster/doctor get",
             "/v1/cluster/doctor/bundle get",
+            "/v1/cluster/doctor/probes get",
             "/v1/cluster/members get",
             "/v1/cluster/ring get",
             "/v1/ring get",

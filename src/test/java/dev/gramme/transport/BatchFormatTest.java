@@ -9,6 +9,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.seal.MessageSeal;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;

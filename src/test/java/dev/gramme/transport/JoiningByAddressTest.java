@@ -7,6 +7,7 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.transport.seal.MessageSeal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

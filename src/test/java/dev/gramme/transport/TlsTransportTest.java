@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.it.harness.Relay;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.testing.FreePorts;
 import dev.gramme.tls.CertificateFiles;
 import dev.gramme.tls.Credentials;
 import dev.gramme.tls.Issuer;
@@ -46,6 +48,29 @@ class TlsTransportTest {
 
         assertTalk(n1, n2);
         assertEquals(0, n2.transport.counts().plainConnections.intValue());
+    }
+
+    @Test
+    void a_damaged_record_is_not_blamed_on_the_certificates() throws IOException {
+        Node n1 = secured("n1", OURS.node(CLUSTER, OURS));
+        Node n2 = secured("n2", OURS.node(CLUSTER, OURS));
+        int port = FreePorts.next();
+        try (Relay relay = new Relay().forward(port, n2.port())) {
+            n1.knows(n2.id, port);
+
+            Node.soon().until(() -> {
+                n1.transport.send(n2.id, SOME);
+                relay.damageNext();
+                n1.transport.send(n2.id, Node.carrying(2, new byte[5_000]));
+                return n2.transport
+                        .counts()
+                        .damagedFrames
+                        .recent(System.nanoTime())
+                        .containsKey("n1");
+            });
+            Node.soon().until(() -> !n1.to(n2.id).lastError().isEmpty());
+            assertEquals("", n1.to(n2.id).refusal());
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.seal.MessageSeal;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.ServerSocket;

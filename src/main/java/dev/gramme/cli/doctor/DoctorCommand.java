@@ -15,20 +15,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code gramme doctor}: prints the diagnosis that a node makes of its cluster, and optionally writes a
+ * {@code gramme doctor}: prints the diagnosis that a node makes of its cluster, with the findings of a {@link ProbeRun}, and optionally writes a
  * {@link BundleFile}.
  */
 @Command(
         name = "doctor",
         description = {
             "Say what is wrong with the cluster, and what to do.",
-            "The node at --url examines all members. Findings name a key only if you have the permission admin."
+            "The node at --url examines all members, which also try their links, and this command tries their addresses."
+                    + " Findings name a key only if you have the permission admin."
         },
         exitCodeList = {
             "0:nothing needs attention",
@@ -52,7 +55,10 @@ public final class DoctorCommand extends ClientCommand {
         }
         EarlierEvents earlier = new EarlierEvents(restClient);
         try {
-            Diagnosis diagnosis = diagnose();
+            CompletableFuture<UnaryOperator<Diagnosis>> probes =
+                    CompletableFuture.supplyAsync(() -> ProbeRun.through(restClient), Thread::startVirtualThread);
+            Diagnosis unprobed = diagnose();
+            Diagnosis diagnosis = probes.join().apply(unprobed);
             output.print(diagnosis, DiagnosisText.of(diagnosis));
             System.err.print(earlier.besides(diagnosis));
             return diagnosis.needsAttention() ? ExitStatus.PROBLEM_FOUND : ExitStatus.OK;

@@ -103,6 +103,7 @@ public final class Routes {
         declare("/v1/cluster/members", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/status", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/doctor", Map.of("GET", Need.METRICS));
+        declare("/v1/cluster/doctor/probes", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/doctor/bundle", Map.of("GET", Need.ADMIN));
         declare("/v1/cluster/ring", Map.of("GET", Need.METRICS));
         declare("/v1/cluster/load", Map.of("GET", Need.METRICS));

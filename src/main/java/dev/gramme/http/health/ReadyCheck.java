@@ -35,10 +35,12 @@ import org.eclipse.microprofile.health.Readiness;
  *   <li>In a new cluster, the other members have finished starting. After a restart, they have delivered their hints.
  * </ul>
  *
- * <p>With {@code --follow}, it also waits for as long as the size leaves out members that its majorities need.
+ * <p>It waits without limit while it reaches nobody and can't resolve names, and with {@code --follow} while the size
+ * leaves out members that its majorities need.
  *
  * <p>From then on the other nodes no longer matter. Their death must not take the nodes that still serve out of the
- * load balancer. Only a node that they refuse, or can't reach although it reaches them, turns unready.
+ * load balancer. A node turns unready only if they refuse it, can't reach it although it reaches them, or serve while
+ * its links to them lose large messages.
  */
 @Readiness
 @ApplicationScoped
@@ -93,8 +95,8 @@ public class ReadyCheck implements HealthCheck {
             answer.withData("rebuild", rebuild.progress());
         }
         rebuild.obstacle().ifPresent(obstacle -> answer.withData("waitingFor", obstacle));
-        Optional<Objection> missingPods = serving ? Optional.empty() : node.readyObstacle();
-        missingPods.ifPresent(obstacle -> answer.withData("waitingFor", obstacle.reason()));
+        Optional<Objection> startObstacle = serving ? Optional.empty() : node.readyObstacle();
+        startObstacle.ifPresent(obstacle -> answer.withData("waitingFor", obstacle.reason()));
         Optional<String> isolation = node.isolation();
         isolation.ifPresent(problem -> answer.withData("waitingFor", problem));
         return answer.withData("r", defaults.r())
@@ -109,7 +111,7 @@ public class ReadyCheck implements HealthCheck {
                         && !ring.cluster().disputes().isShutOut()
                         && state.live()
                         && !state.draining()
-                        && missingPods.isEmpty()
+                        && startObstacle.isEmpty()
                         && isolation.isEmpty()
                         && isServing(reachesQuorums, view, quorums)
                         && rebuild.isDone())

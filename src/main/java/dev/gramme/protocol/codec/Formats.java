@@ -231,5 +231,8 @@ public final class Formats {
     /** No new message: such members mark a partition as lost if they gain it after all its owners were removed. */
     public static final int INHERITED_LOSSES = 18;
 
+    /** The messages that try a link, and the checksum in the first frame of a connection. */
+    public static final int LINK_PROBES = 19;
+
     private Formats() {}
 }

@@ -237,6 +237,12 @@ final class MessageTypes {
         row(48, Message.Report.class, Formats.REPORTS, BY_SIZE)
                 .codec(ReportCodec::writeReport, ReportCodec::readReport)
                 .withSize(m -> SMALL_BYTES + m.json().size()),
+        row(127, Message.LinkProbe.class, Formats.LINK_PROBES, BY_SIZE)
+                .codec(ReportCodec::writeProbe, ReportCodec::readProbe)
+                .withSize(m -> SMALL_BYTES + m.padding().size()),
+        row(128, Message.LinkProbeReply.class, Formats.LINK_PROBES, BY_SIZE)
+                .codec(ReportCodec::writeProbeReply, ReportCodec::readProbeReply)
+                .withSize(m -> SMALL_BYTES + m.padding().size()),
     };
 
     private static final @Nullable MessageType<?>[] BY_NUMBER = new MessageType<?>[1 << Byte.SIZE];

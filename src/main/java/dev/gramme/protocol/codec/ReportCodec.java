@@ -41,6 +41,22 @@ final class ReportCodec {
         return new Message.Report(FieldCodec.readId(in), in.bytes("a report"));
     }
 
+    static void writeProbe(ByteWriter out, Message.LinkProbe m) {
+        out.flag(m.wantsLargeReply()).flag(m.followsLoss()).bytes(m.padding());
+    }
+
+    static Message.LinkProbe readProbe(ByteReader in) {
+        return new Message.LinkProbe(in.flag("the size of the reply"), in.flag("a loss"), in.bytes("padding"));
+    }
+
+    static void writeProbeReply(ByteWriter out, Message.LinkProbeReply m) {
+        out.int64(m.bootId()).flag(m.serves()).bytes(m.padding());
+    }
+
+    static Message.LinkProbeReply readProbeReply(ByteReader in) {
+        return new Message.LinkProbeReply(in.int64("a boot id"), in.flag("serving"), in.bytes("padding"));
+    }
+
     static void writeLastWords(ByteWriter out, Message.LastWords m) {
         out.text(m.error());
     }

@@ -251,6 +251,11 @@ final class ControlMessageHandler implements MembershipEffects {
                     isPeer
                             ? new ControlEffect.Send(sender.id(), answer)
                             : new ControlEffect.Contact(sender.bridge(), answer));
+            if (sync.provenance() == null
+                    && swim.record(sender.id()) instanceof MemberDescriptor member
+                    && member.bridge().equals(sender.bridge())) {
+                swim.checkForCopy(sender);
+            }
         }
         return step == MemberAdmission.Step.MERGE;
     }
@@ -385,7 +390,12 @@ final class ControlMessageHandler implements MembershipEffects {
 
     @Override
     public void refuseDuplicate(NodeId id, long bootId, @Nullable MemberDescriptor rival) {
-        memberWarnings.warnAboutDuplicate(id, rival == null ? "an unknown address" : rival.bridge(), now.nanos());
+        String memberAddress = swim.record(id) instanceof MemberDescriptor member ? member.bridge() : "";
+        if (rival == null || rival.bridge().equals(memberAddress)) {
+            memberWarnings.warnAboutCopy(id, memberAddress, now.nanos());
+        } else {
+            memberWarnings.warnAboutDuplicate(id, rival.bridge(), now.nanos());
+        }
         send(id, new Message.Refusal(settings.self(), bootId, /* fatal= */ true, Swim.ALREADY_RUNNING));
     }
 

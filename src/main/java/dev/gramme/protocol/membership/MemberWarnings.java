@@ -55,6 +55,16 @@ public final class MemberWarnings {
                 nowNanos);
     }
 
+    /** The same for a duplicate that has not named an address of its own. */
+    public void warnAboutCopy(NodeId id, String memberAddress, long nowNanos) {
+        warnAboutUnknownSender(
+                id,
+                DUPLICATE + "an unknown address is refused, because " + id + " is already running at " + memberAddress
+                        + ". Leave that one running. Look for a copy of its machine or its settings among the hosts"
+                        + " that connect to this node (`ss -tn`), and stop the copy",
+                nowNanos);
+    }
+
     /** Returns the warning about {@code member}; empty if there is none. */
     public String ofMember(NodeId member, long nowNanos) {
         forget(members, nowNanos);

@@ -314,6 +314,17 @@ public final class Swim {
         return duplicateIdResolver.takePlace(record);
     }
 
+    /**
+     * Notes a process that is not admitted yet, and advertises the address of the member with its id. If the member
+     * still answers there, this is a copy of its machine. The copy would wait for ever, because the answers to its
+     * handshake go to the member, so it is refused now.
+     */
+    public void checkForCopy(MemberDescriptor record) {
+        if (senderKind(record.id(), record.bootId()) == SenderKind.RIVAL && members.isAlive(record.id())) {
+            duplicateIdResolver.rivalSpoke(record.id(), record.bootId(), null, nowNanos);
+        }
+    }
+
     /** Handles the gossip in a message of a member. */
     public void handleGossip(NodeId from, Gossip gossip) {
         members.reachability().peer(from).recordMessage(nowNanos);

@@ -214,6 +214,16 @@ public sealed interface Message
     record Report(long id, Bytes json) implements ReportMessage {}
 
     /**
+     * Tries a link. The receiver's transport answers it over the same connection.
+     *
+     * @param followsLoss whether the sender's previous probe of this link has lost a large message
+     */
+    record LinkProbe(boolean wantsLargeReply, boolean followsLoss, Bytes padding) implements ReportMessage {}
+
+    /** @param serves whether the node would serve clients without the one that has asked */
+    record LinkProbeReply(long bootId, boolean serves, Bytes padding) implements ReportMessage {}
+
+    /**
      * Asks an owner to coordinate a put or a strong read. The command's timeout is what is left of the deadline.
      *
      * @param fence the sender's fence when it began the request ({@link dev.gramme.protocol.core.PurgeFences})

@@ -15,8 +15,15 @@ import java.util.function.Supplier;
  * then {@link #ask} for all of them.
  */
 public interface ClusterReports {
-    /** @param type of the report, which travels as JSON. Fields that a node does not know are ignored */
-    record Topic<T extends Record>(String name, Class<T> type) {}
+    /**
+     * @param type of the report, which travels as JSON. Fields that a node does not know are ignored
+     * @param timeoutMillis how long each member is waited for; by default two seconds
+     */
+    record Topic<T extends Record>(String name, Class<T> type, long timeoutMillis) {
+        public Topic(String name, Class<T> type) {
+            this(name, type, 2_000);
+        }
+    }
 
     /** @param own makes this node's report. It runs on a worker thread, and may block */
     default <T extends Record> void provide(Topic<T> topic, Supplier<T> own) {
@@ -26,7 +33,7 @@ public interface ClusterReports {
     /** @param own makes this node's report for the argument of the request */
     <T extends Record> void provideFor(Topic<T> topic, Function<String, T> own);
 
-    /** A member has no report if it is down, does not know the topic, or does not answer within two seconds. */
+    /** A member has no report if it is down, does not know the topic, or does not answer in time. */
     default <T extends Record> Uni<SortedMap<NodeId, Optional<T>>> ask(Topic<T> topic) {
         return ask(topic, "", member -> true);
     }

@@ -31,12 +31,12 @@ public interface LocalNode {
         return Optional.empty();
     }
 
-    /** With {@code --follow}, why a node that has just started must not become ready. */
+    /** Why a node that has just started must not become ready, however long it has waited. */
     default Optional<Objection> readyObstacle() {
         return Optional.empty();
     }
 
-    /** The cause and the remedy, if the other members refuse this node or can't connect to it. */
+    /** The cause and the remedy, if the other members refuse this node, or the network cuts it off from them. */
     default Optional<String> isolation() {
         return Optional.empty();
     }

@@ -13,6 +13,7 @@ import dev.gramme.runtime.vitals.Restarts;
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.transport.DamagedFrames;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastBackup null if the member has not heard of any
  * @param vitals its symptoms; null if it has only just started
  * @param failures of its clients' operations; empty before 0.8
+ * @param damagedFrames by sender, what has recently arrived damaged; null before 0.9
  * @param cpuWaitShare the largest share of the time that one of its threads has recently waited for a CPU
  * @param restarts null before 0.9
  * @param failedBackup the latest one that failed or was incomplete; null if the member has not heard of any
@@ -51,6 +53,7 @@ public record NodeFacts(
         @Nullable LastBackup lastBackup,
         @Nullable Vitals vitals,
         List<RecentFailures> failures,
+        @Nullable Map<String, DamagedFrames.Count> damagedFrames,
         double cpuWaitShare,
         @Nullable Restarts restarts,
         @Nullable LastBackup failedBackup) {
@@ -88,6 +91,7 @@ public record NodeFacts(
                 lastBackup,
                 vitals.latest(),
                 vitals.failures(),
+                vitals.damagedFrames(),
                 vitals.cpuWaitShare(),
                 vitals.restarts(!isFirstRun && !storage.status().keepsActors()),
                 failedBackup);
@@ -108,6 +112,7 @@ public record NodeFacts(
                 null,
                 null,
                 List.of(),
+                null,
                 0,
                 null,
                 null);
@@ -126,6 +131,7 @@ public record NodeFacts(
                 lastBackup,
                 vitals,
                 failures.stream().map(each -> each.limitedTo(isBucketShown)).toList(),
+                damagedFrames,
                 cpuWaitShare,
                 restarts,
                 failedBackup);

@@ -36,7 +36,6 @@ import org.jboss.logging.Logger;
 public final class MemberReports implements ClusterLoad, ClusterReports {
     private static final Logger LOG = Logger.getLogger("gramme");
     private static final long LOAD_TIMEOUT_MILLIS = 1_000;
-    private static final long REPORT_TIMEOUT_MILLIS = 2_000;
 
     private final NodeId self;
     private final Supplier<NodeLoad> ownLoad;
@@ -85,7 +84,7 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
         return askAll(
                 isAsked,
                 id -> new Message.ReportRequest(id, question),
-                REPORT_TIMEOUT_MILLIS,
+                topic.timeoutMillis(),
                 reply -> decode(reply, topic));
     }
 
@@ -135,6 +134,9 @@ public final class MemberReports implements ClusterLoad, ClusterReports {
                 worker.execute(() -> send(from, new Message.Report(request.id(), encode(request.topic()))));
             case Message.LoadReport report -> answer(report.id(), Optional.of(report));
             case Message.Report report -> answer(report.id(), Optional.of(report));
+            // Probes have connections of their own, which the transport serves.
+            case Message.LinkProbe ignored -> {}
+            case Message.LinkProbeReply ignored -> {}
         }
     }
 

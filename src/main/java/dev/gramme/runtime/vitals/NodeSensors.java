@@ -59,6 +59,7 @@ public final class NodeSensors {
             PeerTransport transport,
             BulkDeleteLoop deletes,
             Absences absences,
+            UnresolvedStart unresolvedStart,
             MachineSensors machine,
             Vertx vertx) {
         watchWaits(readers, vertx);
@@ -67,7 +68,8 @@ public final class NodeSensors {
         watchErrors(transport.counts());
         watchClusterTasks();
         watchLocalTasks(deletes);
-        return new VitalsWatch(self, sensors, meters, transport, control, absences, machine, this::isAvoided);
+        return new VitalsWatch(
+                self, sensors, meters, transport, control, absences, unresolvedStart, machine, this::isAvoided);
     }
 
     private boolean isAvoided(NodeId node) {

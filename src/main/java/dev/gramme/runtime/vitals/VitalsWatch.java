@@ -1,17 +1,25 @@
 package dev.gramme.runtime.vitals;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.failures.OperationTally;
 import dev.gramme.runtime.failures.RecentFailures;
 import dev.gramme.runtime.metrics.LoadMeters;
+import dev.gramme.transport.DamagedFrames;
+import dev.gramme.transport.LinkProbes;
 import dev.gramme.transport.PeerStatus;
 import dev.gramme.transport.PeerTransport;
 import dev.gramme.transport.PingSchedule;
 import dev.gramme.transport.RateLimitedLog;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +64,8 @@ public final class VitalsWatch implements AutoCloseable {
     private final Samples slow = new Samples(Vitals.WINDOW_SECONDS);
     private final Map<NodeId, PeerHistory> histories = new HashMap<>();
     private final InboundBlock inboundBlock = new InboundBlock();
+    private final LargeMessageBlock largeMessageBlock = new LargeMessageBlock();
+    private final UnresolvedStart unresolvedStart;
 
     private final long startedNanos = System.nanoTime();
 
@@ -73,6 +83,7 @@ public final class VitalsWatch implements AutoCloseable {
             PeerTransport transport,
             RingAdmin ring,
             Absences absences,
+            UnresolvedStart unresolvedStart,
             MachineSensors machine,
             Predicate<NodeId> isAvoided) {
         this.self = self;
@@ -81,6 +92,7 @@ public final class VitalsWatch implements AutoCloseable {
         this.transport = transport;
         this.ring = ring;
         this.absences = absences;
+        this.unresolvedStart = unresolvedStart;
         this.machine = machine;
         this.isAvoided = isAvoided;
         sensors.watchErrors("errors in its log", loggedErrors::count);
@@ -88,6 +100,12 @@ public final class VitalsWatch implements AutoCloseable {
 
     public void start() {
         loggedErrors.install();
+        transport
+                .probes()
+                .answerWith(new LinkProbes.Responder(
+                        ring.view().bootId(self),
+                        this::servesWithout,
+                        peer -> largeMessageBlock.lossReported(peer, System.nanoTime())));
         thread.start();
     }
 
@@ -112,7 +130,8 @@ public final class VitalsWatch implements AutoCloseable {
 
     /** The cause and the remedy, if the other members can't connect to this node. */
     public Optional<String> inboundBlock() {
-        if (!isBlocked) {
+        if (!isBlocked || shutOut().isPresent()) {
+            // Members that refuse this node send it nothing either, and that is no fault of the network.
             return Optional.empty();
         }
         return ring.cluster().members().stream()
@@ -120,8 +139,8 @@ public final class VitalsWatch implements AutoCloseable {
                 .findAny()
                 .map(own -> self + " is not ready, because it reaches most other members but hears nothing from them."
                         + " Allow inbound connections to " + own.bridge() + " in the firewall or network policy, or"
-                        + " correct this address with --advertise. If the node has just moved, a DNS cache may still"
-                        + " have its old address");
+                        + " correct this address with --advertise. It may also lead to another machine: this one may be"
+                        + " a copy, or a DNS cache may still have its old address");
     }
 
     public Restarts restarts(boolean followsCrash) {
@@ -142,9 +161,35 @@ public final class VitalsWatch implements AutoCloseable {
         return absences.shutOut();
     }
 
-    /** Either reason for which this node is cut off from running members. */
+    /** See {@link LargeMessageBlock#problem}. */
+    public Optional<String> largeMessageBlock() {
+        return largeMessageBlock.problem().map(problem -> self + " is not ready, because " + problem);
+    }
+
+    /** See {@link UnresolvedStart#problem}. */
+    public Optional<String> unresolvedStart() {
+        return unresolvedStart.problem().map(problem -> self + " has reached no other member yet, and " + problem);
+    }
+
+    /** See {@link DamagedFrames#recent}. */
+    public Map<String, DamagedFrames.Count> damagedFrames() {
+        return transport.counts().damagedFrames.recent(System.nanoTime());
+    }
+
+    /** Any reason for which this node is cut off from running members. */
     public Optional<String> isolation() {
-        return shutOut().or(this::inboundBlock);
+        return shutOut().or(this::largeMessageBlock).or(this::inboundBlock);
+    }
+
+    private boolean servesWithout(NodeId asker) {
+        ClusterView view = ring.view();
+        int writeQuorum =
+                BucketProperties.defaults("any", view.ring().replicas()).w();
+        return view.takesRequests(self)
+                && isolation().isEmpty()
+                && ring.cluster().members().stream()
+                        .anyMatch(member -> member.id().equals(self) && member.ready())
+                && largeMessageBlock.servesWithout(asker, writeQuorum);
     }
 
     private void run() {
@@ -169,8 +214,12 @@ public final class VitalsWatch implements AutoCloseable {
     private void sample(long nowNanos) {
         ClusterView view = ring.view();
         Map<NodeId, PeerStatus> peers = transport.peers();
-        checkInbound(peers, view, nowNanos);
+        Map<NodeId, PeerStatus> members = new HashMap<>(peers);
+        members.keySet().retainAll(view.ring().members().keySet());
         checkAbsences(peers, view);
+        checkInbound(members, peers.size(), view, nowNanos);
+        checkLargeMessages(members, view, nowNanos);
+        checkNames(members.values());
         latest = sensors.sample(
                 requests(nowNanos),
                 peerViews(peers, view, nowNanos),
@@ -196,13 +245,41 @@ public final class VitalsWatch implements AutoCloseable {
         }
     }
 
-    private void checkInbound(Map<NodeId, PeerStatus> peers, ClusterView view, long nowNanos) {
-        Map<NodeId, PeerStatus> members = new HashMap<>(peers);
-        members.keySet().retainAll(view.ring().members().keySet());
+    private void checkNames(Collection<PeerStatus> members) {
+        boolean wasKnown = unresolvedStart().isPresent();
+        unresolvedStart.sample(members);
+        if (!wasKnown) {
+            unresolvedStart().ifPresent(LOG::warn);
+        }
+    }
+
+    private void checkLargeMessages(Map<NodeId, PeerStatus> members, ClusterView view, long nowNanos) {
+        Predicate<NodeId> isUp =
+                id -> view.liveness().getOrDefault(id, Liveness.DOWN).state() == Liveness.State.UP;
+        if (!largeMessageBlock.sample(members, isUp, nowNanos)) {
+            return;
+        }
+        List<NodeId> candidates = new ArrayList<>(members.keySet());
+        candidates.removeIf(id -> !view.announces(id, Formats.LINK_PROBES));
+        Collections.shuffle(candidates, ThreadLocalRandom.current());
+        var unused = transport
+                .probes()
+                .run(largeMessageBlock.choose(candidates), largeMessageBlock::hasLost)
+                .whenComplete((results, failure) -> probesEnded(failure == null ? results : Map.of()));
+    }
+
+    private void probesEnded(Map<NodeId, LinkProbes.Result> results) {
+        boolean wasBlocked = largeMessageBlock().isPresent();
+        largeMessageBlock.probed(results, System.nanoTime());
+        if (!wasBlocked) {
+            largeMessageBlock().ifPresent(LOG::warn);
+        }
+    }
+
+    private void checkInbound(Map<NodeId, PeerStatus> members, int peers, ClusterView view, long nowNanos) {
         boolean wasBlocked = isBlocked;
         long pings = transport.counts().receivedPings.sum();
-        isBlocked = inboundBlock.sample(members, pings, PingSchedule.quietTicks(peers.size()), nowNanos)
-                && view.serves(self);
+        isBlocked = inboundBlock.sample(members, pings, PingSchedule.quietTicks(peers), nowNanos) && view.serves(self);
         if (!wasBlocked) {
             inboundBlock().ifPresent(LOG::warn);
         }

@@ -2,6 +2,7 @@ package dev.gramme.tools.rest;
 
 import dev.gramme.api.cluster.ClientRing;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -15,19 +16,29 @@ import java.util.function.UnaryOperator;
  *
  * @param run empty if no node has identified itself
  * @param failure why none has
+ * @param isStranger whether a server has answered that is no node, or whose certificate is not trusted
  */
-record NodeProbe(String run, String cluster, String failure) {
+public record NodeProbe(String run, String cluster, String failure, boolean isStranger) {
     private static final String PATH = "/v1/ring/node";
     /** A request's own timeout does not cover the body of the response. */
-    private static final long LIMIT_SECONDS = 15;
+    private static final Duration LIMIT = Duration.ofSeconds(15);
 
     /** Probes the URL of each client, all at once. */
     static List<NodeProbe> ofEach(List<RestClient> clients) {
+        return ofEach(clients, LIMIT);
+    }
+
+    /** Probes these URLs at once, with the certificates of {@code client} but without its access key. */
+    public static List<NodeProbe> withoutKey(RestClient client, List<String> urls, Duration limit) {
+        return ofEach(urls.stream().map(client::withoutCredentials).toList(), limit);
+    }
+
+    private static List<NodeProbe> ofEach(List<RestClient> clients, Duration limit) {
         List<Callable<NodeProbe>> probes = clients.stream()
                 .<Callable<NodeProbe>>map(client -> () -> ask(client))
                 .toList();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            return threads.invokeAll(probes, LIMIT_SECONDS, TimeUnit.SECONDS).stream()
+            return threads.invokeAll(probes, limit.toMillis(), TimeUnit.MILLISECONDS).stream()
                     .map(probe -> probe.state() == Future.State.SUCCESS ? probe.resultNow() : failed("no response"))
                     .toList();
         } catch (InterruptedException e) {
@@ -45,27 +56,32 @@ record NodeProbe(String run, String cluster, String failure) {
             return read(client.send(PATH, RestClient.DEFAULT_PATIENCE, UnaryOperator.identity()));
         } catch (RestClient.RequestFailedException | UnusableSettingException e) {
             // Keeps the line with the cause, and drops the advice about --url.
-            return failed(String.valueOf(e.getMessage()).replaceFirst("(?s).*?\n  \\S+: ([^\n]*).*", "$1"));
+            String cause = String.valueOf(e.getMessage()).replaceFirst("(?s).*?\n  \\S+: ([^\n]*).*", "$1");
+            return new NodeProbe("", "", cause, e instanceof UnusableSettingException);
         } finally {
             client.disconnect();
         }
     }
 
     private static NodeProbe read(HttpResponse<byte[]> response) {
-        NodeProbe unidentified = failed("the server there does not identify itself, status " + response.statusCode());
+        int status = response.statusCode();
+        // A gateway in front of the node may demand credentials, and a node that is starting answers 503.
+        boolean mayBeNode = status == 401 || status == 403 || status >= 500;
+        NodeProbe unidentified =
+                new NodeProbe("", "", "the server there does not identify itself, status " + status, !mayBeNode);
         try {
             var node = RestClient.parse(response.body());
             String run = node.path("run").asText();
             return run.isEmpty()
                     ? unidentified
-                    : new NodeProbe(run, node.path("cluster").asText(), "");
+                    : new NodeProbe(run, node.path("cluster").asText(), "", /* isStranger= */ false);
         } catch (RestClient.RequestFailedException notJson) {
             return unidentified;
         }
     }
 
     private static NodeProbe failed(String failure) {
-        return new NodeProbe("", "", failure);
+        return new NodeProbe("", "", failure, /* isStranger= */ false);
     }
 
     /** Whether both found the same process, or nodes with the same cluster id, as after a restart. */

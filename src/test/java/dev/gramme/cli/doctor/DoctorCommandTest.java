@@ -7,16 +7,20 @@ import dev.gramme.api.cluster.ClusterHistory;
 import dev.gramme.api.cluster.ClusterHistory.Event;
 import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.Explanation;
+import dev.gramme.api.cluster.Probes;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.Terminal;
+import dev.gramme.it.harness.TestNode;
 import dev.gramme.runtime.doctor.ExaminedCluster;
+import dev.gramme.testing.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -25,11 +29,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class DoctorCommandTest {
+    private static final String PROBES = "/v1/cluster/doctor/probes";
+
     @TempDir
     private Path directory;
 
     private static Terminal.Run doctorAt(Reply reply, String... flags) throws IOException {
-        return doctorAt(asked -> reply, flags);
+        return doctorAt(asked -> asked.uri().equals(PROBES) ? probes() : reply, flags);
     }
 
     private static Terminal.Run doctorAt(Function<FakeNode.Asked, Reply> behaviour, String... flags)
@@ -90,6 +96,57 @@ class DoctorCommandTest {
     @Test
     void a_note_does_not_fail_the_command() throws IOException {
         assertThat(doctorAt(finding("info", "A note")).status()).isZero();
+    }
+
+    private static Reply probes(Probes.Target... members) {
+        return Reply.json(Json.pretty(new Probes(List.of(members))));
+    }
+
+    /** A member that the others reach, and whose run is its id. */
+    private static Probes.Target advertising(String id, String url) {
+        Probes.Report report = new Probes.Report(List.of(), List.of(), List.of("n1", "n2"), List.of());
+        return new Probes.Target(id, "127.0.0.1:1", url, id, true, report);
+    }
+
+    private static Terminal.Run doctorWith(Reply probes, String... flags) throws IOException {
+        Reply healthy = Reply.json(Json.pretty(new Diagnosis("n1", List.of(), List.of())));
+        return doctorAt(asked -> asked.uri().equals(PROBES) ? probes : healthy, flags);
+    }
+
+    @Test
+    void each_advertised_address_is_asked_who_answers_and_gets_no_access_key() throws IOException {
+        Path key = Files.writeString(directory.resolve("key"), TestNode.SECRET);
+        List<FakeNode.Asked> requests = new CopyOnWriteArrayList<>();
+        try (FakeNode first = new FakeNode().answering(asked -> {
+            requests.add(asked);
+            return Reply.json("{\"run\":\"n1\",\"cluster\":\"c\"}");
+        })) {
+            Terminal.Run run =
+                    doctorWith(probes(advertising("n1", first.url()), advertising("n2", first.url())), "--key=" + key);
+
+            assertThat(run.out()).contains("n2 advertises " + first.url() + ", but was not found", "n1 answers");
+            assertThat(run.status()).isOne();
+            assertThat(requests)
+                    .hasSize(2)
+                    .allSatisfy(
+                            asked -> assertThat(asked.header("Authorization")).isNullOrEmpty());
+        }
+    }
+
+    @Test
+    void an_address_that_only_this_machine_cannot_reach_is_a_note() throws IOException {
+        Terminal.Run run = doctorWith(probes(advertising("n1", "http://127.0.0.1:" + FreePorts.next())));
+
+        assertThat(run.out()).startsWith("INFO: This machine can't check the advertised address of n1.");
+        assertThat(run.status()).isZero();
+    }
+
+    @Test
+    void the_diagnosis_is_shown_if_the_probes_fail() throws IOException {
+        Terminal.Run run = doctorWith(Reply.problem(500, "internal", "failed"));
+
+        assertThat(run.out()).startsWith("INFO: Links and addresses were not tried.");
+        assertThat(run.status()).isZero();
     }
 
     @Test

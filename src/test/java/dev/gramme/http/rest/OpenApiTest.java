@@ -180,6 +180,7 @@ class OpenApiTest {
                 "members", "status", "ring", "load", "repair", "scrub", "losses", "history", "upkeep", "settings")) {
             schemas.check("get", "/v1/cluster/" + path, ask("GET", "/v1/cluster/" + path));
         }
+        schemas.check("get", "/v1/cluster/doctor/probes", ask("GET", "/v1/cluster/doctor/probes"));
         schemas.check("get", "/v1/ring", ask("GET", "/v1/ring"));
         schemas.check("get", "/v1/ring/node", ask("GET", "/v1/ring/node"));
         schemas.check("get", "/v1/whoami", ask("GET", "/v1/whoami"));

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -37,6 +38,7 @@ import java.util.function.LongSupplier;
  */
 public final class Relay implements AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 16;
+    private static final int DAMAGED_BYTES = 4_000;
     private static final int BACKLOG = 500;
 
     /** Chooses the connections that the faults apply to. */
@@ -55,6 +57,9 @@ public final class Relay implements AutoCloseable {
     private volatile long outboundNanos;
     private volatile long nanosPerByte;
     private volatile boolean isCut;
+    private volatile int largestInbound = CHUNK_BYTES;
+    private volatile int largestOutbound = CHUNK_BYTES;
+    private final AtomicBoolean damagesNext = new AtomicBoolean();
 
     /** Forwards connections from one loopback port to another. */
     public Relay forward(int port, int target) throws IOException {
@@ -111,9 +116,31 @@ public final class Relay implements AutoCloseable {
         isCut = true;
     }
 
+    /** Stalls a connection at its first larger write towards the target or back, as a path with a small MTU does. */
+    public void dropLargerThan(int inboundBytes, int outboundBytes) {
+        largestInbound = inboundBytes;
+        largestOutbound = outboundBytes;
+    }
+
+    /** Changes the case of a letter in the middle of the next large write towards the target, which is one bit. */
+    public void damageNext() {
+        damagesNext.set(true);
+    }
+
+    private void damageIfAsked(byte[] chunk) {
+        if (chunk.length > DAMAGED_BYTES && damagesNext.getAndSet(false)) {
+            int at = chunk.length / 2;
+            while (!Character.isLetter(chunk[at])) {
+                at++;
+            }
+            chunk[at] ^= 'a' - 'A';
+        }
+    }
+
     /** Ends the cut, and closes the connections that have lost bytes. */
     public void mend() throws IOException {
         isCut = false;
+        dropLargerThan(CHUNK_BYTES, CHUNK_BYTES);
         for (SocketChannel channel : broken) {
             channel.close();
         }
@@ -153,8 +180,8 @@ public final class Relay implements AutoCloseable {
                         each.setOption(StandardSocketOptions.TCP_NODELAY, true);
                     }
                 }
-                threads.execute(() -> copy(target, client, () -> outboundNanos));
-                copy(client, target, () -> inboundNanos);
+                threads.execute(() -> copy(target, client, /* isInbound= */ false));
+                copy(client, target, /* isInbound= */ true);
             } catch (IOException e) {
                 // Nothing listens there. The client finds its connection closed.
                 return;
@@ -162,7 +189,8 @@ public final class Relay implements AutoCloseable {
         }
 
         /** Copies until one end closes, and then closes both. Bytes that are still delayed are lost. */
-        private void copy(SocketChannel from, SocketChannel to, LongSupplier delayNanos) {
+        private void copy(SocketChannel from, SocketChannel to, boolean isInbound) {
+            LongSupplier delayNanos = () -> isInbound ? inboundNanos : outboundNanos;
             ExecutorService inOrder =
                     Executors.newSingleThreadExecutor(Thread.ofVirtual().factory());
             Future<?> lastDelayed = CompletableFuture.completedFuture(null);
@@ -173,9 +201,12 @@ public final class Relay implements AutoCloseable {
                 byte[] buffer = new byte[CHUNK_BYTES];
                 for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
                     byte[] chunk = Arrays.copyOf(buffer, read);
+                    if (isInbound) {
+                        damageIfAsked(chunk);
+                    }
                     if (!isChosen(chunk)) {
                         out.write(chunk);
-                    } else if (isCut || hasLost) {
+                    } else if (isCut || hasLost || read > (isInbound ? largestInbound : largestOutbound)) {
                         hasLost = true;
                         broken.add(from);
                     } else {

@@ -18,7 +18,7 @@ final class RestRows {
         listDeletes getDelete cancelDelete listBuckets getBucket putBucket clusterStatus members ring load repair
         repairNow scrub scrubNow cancelScrub plan join leave replace remove weight commit cancel backup accessKeys
         losses acceptLosses evict
-        addAccessKey removeAccessKey rotateAccessKey audit echo doctor supportBundle top zone replicas
+        addAccessKey removeAccessKey rotateAccessKey audit echo doctor probes supportBundle top zone replicas
         snapshotStep reportBackup backUpKeys restoreKeys""".split("\\s+"));
 
     private static final byte[] VALUE = Fixture.controlCharacters(Fixture.MAX_VALUE_BYTES);

@@ -27,7 +27,7 @@ public final class Drill {
 
     /** These name both ends of a link, or all sides of a disagreement. */
     private static final Pattern AMONG_SEVERAL =
-            Pattern.compile("can't reach|[Ll]inks? (from|among)|differ by|the same");
+            Pattern.compile("can't reach|[Ll]inks? (from|among)| between |differ by|the same");
 
     /** On a busy host, healthy members really are this slow. */
     private static final Pattern BUSY_HOST = Pattern.compile("stands out|is slow or unsteady|links? .*are slow"

@@ -2,6 +2,7 @@ package dev.gramme.it.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.cli.Terminal;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Relay;
 import dev.gramme.it.harness.Shell;
@@ -134,13 +135,32 @@ class HalfBrokenNodeIT {
 
     @Test
     @Order(4)
+    void a_node_whose_links_lose_large_packets_is_unready_and_is_named_by_the_probes() throws Exception {
+        String value = Fixture.noise(3, 20_000);
+        relay.dropLargerThan(8_000, 8_000);
+        try {
+            soon(() -> assertThat(Terminal.run("doctor", "--url", healthy.url()).out())
+                    .contains("Large messages are lost on the links of n3"));
+            soon(() -> {
+                NODES.subList(0, 2).forEach(node -> node.put("/v1/kv/photos/" + UUID.randomUUID(), value));
+                assertThat(sick.get(READY).body()).contains("DOWN", "lose large ones");
+            });
+            assertThat(NODES).map(node -> node.status(READY)).containsExactly(200, 200, 503);
+        } finally {
+            relay.mend();
+        }
+        sick.awaitReady();
+    }
+
+    @Test
+    @Order(5)
     void a_node_without_file_descriptors_is_named() throws Exception {
         Shell.run("prlimit", "--pid=" + sick.handle().pid(), "--nofile=3:");
         awaitFinding("n3 is running out of file descriptors");
     }
 
     @Test
-    @Order(5)
+    @Order(6)
     void frozen_peers_leave_a_node_ready() {
         List<TestNode> peers = NODES.subList(1, 3);
         peers.forEach(TestNode::pause);

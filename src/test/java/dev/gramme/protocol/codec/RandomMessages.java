@@ -356,7 +356,12 @@ final class RandomMessages {
             case 43 -> aboutShard();
             case 46 -> aboutTransactions();
             case 47 -> new Message.ReportRequest(number(), text());
-            case 48 -> new Message.Report(number(), Bytes.utf8(text()));
+            case 48 ->
+                switch (random.nextInt(3)) {
+                    case 0 -> new Message.Report(number(), Bytes.utf8(text()));
+                    case 1 -> new Message.LinkProbe(random.nextBoolean(), random.nextBoolean(), bytes(40));
+                    default -> new Message.LinkProbeReply(number(), random.nextBoolean(), bytes(40));
+                };
             case 42 ->
                 new IndexRequest(
                         number(),

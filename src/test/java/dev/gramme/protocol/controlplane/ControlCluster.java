@@ -275,6 +275,14 @@ public final class ControlCluster {
         return startAt(number, "127.0.0.1:" + (8000 + number), setup, null);
     }
 
+    /** Starts a copy of a member's machine. It advertises the member's address, which still leads to the member. */
+    Process startCopy(int number) {
+        Process member = at(number);
+        Process copy = startAt(number, member.address, Setup.USUAL, member.savedTopology);
+        byAddress.put(member.address, member);
+        return copy;
+    }
+
     public Process at(int number) {
         return byAddress.get(address(number));
     }

@@ -76,6 +76,22 @@ class MemberIdentityTest {
     }
 
     @Test
+    void a_copy_that_advertises_the_members_own_address_is_refused_and_reported() {
+        cluster.startAll();
+        cluster.run(2_000);
+        Process copy = cluster.startCopy(2);
+        cluster.run(6_000);
+
+        assertThat(copy.stops).singleElement().asString().contains("a node with this id is already running");
+        assertThat(cluster.at(1).snapshot().problems())
+                .singleElement()
+                .asString()
+                .contains("a second node at an unknown address", "Leave that one running");
+        assertEquals(List.of(), cluster.at(2).stops);
+        assertAllSeeAllUp();
+    }
+
+    @Test
     void an_old_process_that_was_replaced_while_cut_off_is_refused_and_reports_it() {
         cluster.startAll();
         cluster.run(12_000);

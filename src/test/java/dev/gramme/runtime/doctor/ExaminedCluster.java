@@ -17,6 +17,7 @@ import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.runtime.vitals.Restarts;
 import dev.gramme.runtime.vitals.Vitals;
+import dev.gramme.transport.DamagedFrames;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +72,7 @@ public final class ExaminedCluster {
     final OperationTally tally = new OperationTally(new SimpleMeterRegistry());
     long nowNanos;
     double cpuWaitShare;
+    final Map<String, DamagedFrames.Count> damagedFrames = new TreeMap<>();
     long errors = 4;
     double pausedShare = 0.09;
     long usedResource = 89;
@@ -224,6 +226,7 @@ public final class ExaminedCluster {
                                 Map.of("n2", absence),
                                 machine),
                 tally.recent(nowNanos),
+                damagedFrames,
                 cpuWaitShare,
                 new Restarts(uptimeSeconds, followsCrash, Map.of("n2", secondsSinceRestarts)),
                 failedBackup);

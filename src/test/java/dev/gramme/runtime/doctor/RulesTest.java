@@ -12,6 +12,7 @@ import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.runtime.vitals.Vitals;
+import dev.gramme.transport.DamagedFrames;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -23,7 +24,9 @@ class RulesTest {
     private final ExaminedCluster cluster = new ExaminedCluster();
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"NEW_CONNECTIONS_FAIL", "WRONG_ADDRESS", "NOT_PROBED"}) // See ProbeRulesTest.
     void each_problem_is_found_by_its_rule_alone(Rule rule) {
         String expected = cause(rule);
         List<Finding> findings = cluster.findings();
@@ -59,6 +62,15 @@ class RulesTest {
                 cluster.machine = new Vitals.Machine(0, 0, 0.05);
                 cluster.links.put("n1>n2", new Vitals.PeerView(0.2, 0.1, 0, 0, null, 0, 0, 20, 0));
                 yield "n2, which misses or retransmits 5%";
+            }
+            case NEW_CONNECTIONS_FAIL, WRONG_ADDRESS, NOT_PROBED -> throw new AssertionError("needs probes");
+            case NAME_NOT_RESOLVED, LARGE_MESSAGES_LOST -> {
+                cluster.problems.add(rule.problem("its own words"));
+                yield "Its own words.";
+            }
+            case DAMAGED_MESSAGES -> {
+                cluster.damagedFrames.put("n1", new DamagedFrames.Count(3, 5));
+                yield "It has rejected 3 batches from n1 (the latest 5 s ago)";
             }
             case MISSING_ZONE -> {
                 cluster.zone = "default";

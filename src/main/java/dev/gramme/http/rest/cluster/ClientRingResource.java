@@ -133,7 +133,7 @@ public class ClientRingResource {
                 .toList();
     }
 
-    private static String runOf(NodeId id, ClusterView view) {
+    static String runOf(NodeId id, ClusterView view) {
         return Long.toHexString(view.bootId(id));
     }
 

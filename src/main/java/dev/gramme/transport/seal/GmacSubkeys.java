@@ -1,4 +1,4 @@
-package dev.gramme.transport;
+package dev.gramme.transport.seal;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Hashes;

@@ -1,4 +1,4 @@
-package dev.gramme.transport;
+package dev.gramme.transport.seal;
 
 import java.security.GeneralSecurityException;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package dev.gramme.transport;
+package dev.gramme.transport.seal;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Hashes;
@@ -12,16 +12,16 @@ import javax.crypto.Mac;
  * is encrypted. The first byte of a batch says which kind of seal ends it; older versions know fewer kinds. Not
  * thread-safe: the Mac is kept, because creating one takes longer than sealing a small batch.
  */
-final class MessageSeal {
+public final class MessageSeal {
 
     /** The tag is the first half of an HMAC-SHA256 (RFC 2104, section 5). */
-    static final int HMAC = 1;
+    public static final int HMAC = 1;
 
     /** AES-GMAC with a random nonce, under one key for the whole cluster. Only for peers with message format 14. */
-    static final int GMAC = 2;
+    public static final int GMAC = 2;
 
     /** AES-GMAC under {@link GmacSubkeys}. Since message format 15. */
-    static final int SUBKEY_GMAC = 3;
+    public static final int SUBKEY_GMAC = 3;
 
     private static final int HMAC_BYTES = 16;
 
@@ -30,7 +30,7 @@ final class MessageSeal {
     private final Gmac gmac;
     private final GmacSubkeys subkeys;
 
-    MessageSeal(Bytes clusterKey) {
+    public MessageSeal(Bytes clusterKey) {
         this.hmac = Hashes.hmacSha256(derive(clusterKey, HMAC));
         this.gmac = new Gmac(derive(clusterKey, GMAC), Gmac.PREFIX_BYTES);
         this.subkeys = new GmacSubkeys(clusterKey);
@@ -42,12 +42,12 @@ final class MessageSeal {
         return Hashes.hmacSha256(clusterKey.array()).doFinal(purpose.array());
     }
 
-    static int sizeBytes(int kind) {
+    public static int sizeBytes(int kind) {
         return kind == GMAC || kind == SUBKEY_GMAC ? Gmac.SEAL_BYTES : HMAC_BYTES;
     }
 
     /** Returns the bytes that must follow the first {@code length} ones. */
-    byte[] of(byte[] batch, int length) {
+    public byte[] of(byte[] batch, int length) {
         return switch (batch[0]) {
             case SUBKEY_GMAC -> subkeys.seal(batch, length);
             case GMAC -> gmac.seal(batch, length, randomNonce());
@@ -56,7 +56,7 @@ final class MessageSeal {
     }
 
     /** Whether the first {@code length} bytes are followed by their seal. Takes the same time for every wrong tag. */
-    boolean isValid(byte[] batch, int length) {
+    public boolean isValid(byte[] batch, int length) {
         return switch (batch[0]) {
             case SUBKEY_GMAC -> subkeys.isValid(batch, length);
             case GMAC -> gmac.isValid(batch, length);

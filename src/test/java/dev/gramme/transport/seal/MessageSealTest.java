@@ -1,4 +1,4 @@
-package dev.gramme.transport;
+package dev.gramme.transport.seal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

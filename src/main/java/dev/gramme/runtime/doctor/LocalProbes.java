@@ -1,0 +1,122 @@
+package dev.gramme.runtime.doctor;
+
+import dev.gramme.api.cluster.Probes;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.runtime.beans.ClusterReports;
+import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.transport.HostAndPort;
+import dev.gramme.transport.LinkProbes;
+import dev.gramme.transport.PeerStatus;
+import dev.gramme.transport.PeerTransport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's part of the probes that {@code gramme doctor} asks for. It tries its link to each other member, and
+ * connects to each member's address for clients, so that the command has a second witness if it can't. Thread-safe.
+ */
+public final class LocalProbes {
+    /** A probe takes up to four seconds. */
+    public static final ClusterReports.Topic<Probes.Report> TOPIC =
+            new ClusterReports.Topic<>("probes", Probes.Report.class, /* timeoutMillis= */ 5_000);
+
+    private static final long PROMPT_PING_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final NodeId self;
+    private final RingAdmin ring;
+    private final PeerTransport transport;
+    private @Nullable CompletableFuture<Probes.Report> running;
+
+    public LocalProbes(NodeId self, RingAdmin ring, PeerTransport transport) {
+        this.self = self;
+        this.ring = ring;
+        this.transport = transport;
+    }
+
+    /** The members that are expected to answer. Other rules speak about those that are down or stopping. */
+    public static List<MemberState> targets(RingAdmin ring) {
+        ClusterView view = ring.view();
+        return ring.cluster().members().stream()
+                .filter(member -> view.topology().members().contains(member.id()) && view.bootId(member.id()) != 0)
+                .filter(member -> member.liveness() != Liveness.State.DOWN
+                        && member.standing() != MemberDescriptor.Standing.LEAVING_FOR_RESTART)
+                .toList();
+    }
+
+    /** Blocks until the probes have ended. Callers that come meanwhile share them, so they cost no more. */
+    public Probes.Report run() {
+        return start().join();
+    }
+
+    private synchronized CompletableFuture<Probes.Report> start() {
+        if (running == null || running.isDone()) {
+            List<MemberState> members = targets(ring).stream()
+                    .filter(member -> ring.view().announces(member.id(), Formats.LINK_PROBES))
+                    .toList();
+            SortedMap<String, CompletableFuture<Boolean>> urls = new TreeMap<>();
+            members.forEach(member -> urls.put(member.id().name(), connect(member.http())));
+            running = transport
+                    .probes()
+                    .run(
+                            members.stream()
+                                    .map(MemberState::id)
+                                    .filter(id -> !id.equals(self))
+                                    .toList(),
+                            member -> false)
+                    .thenCombine(
+                            CompletableFuture.allOf(urls.values().toArray(CompletableFuture[]::new)),
+                            (links, connected) -> report(links, urls));
+        }
+        return running;
+    }
+
+    private CompletableFuture<Boolean> connect(String address) {
+        try {
+            return transport.probes().canConnect(HostAndPort.parse(address));
+        } catch (IllegalArgumentException noAddress) {
+            return CompletableFuture.completedFuture(false);
+        }
+    }
+
+    private Probes.Report report(Map<NodeId, LinkProbes.Result> links, Map<String, CompletableFuture<Boolean>> urls) {
+        Probes.Report report =
+                new Probes.Report(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Map<NodeId, PeerStatus> peers = transport.peers();
+        links.forEach((member, result) -> {
+            String outcome = failureOf(result, ring.view().bootId(member));
+            if (outcome == null) {
+                report.passed().add(member.name());
+            } else {
+                boolean isConnected = peers.get(member) instanceof PeerStatus link
+                        && link.connected()
+                        && link.roundTripNanos() < PROMPT_PING_NANOS;
+                report.failed().add(new Probes.Failure(member.name(), outcome, result.error(), isConnected));
+            }
+        });
+        urls.forEach((member, reached) -> (reached.join() ? report.reachedUrls() : report.unreachedUrls()).add(member));
+        return report;
+    }
+
+    private static @Nullable String failureOf(LinkProbes.Result result, long memberBootId) {
+        return switch (result.outcome()) {
+            // A process that is still starting does not name its boot id.
+            case PASSED -> result.bootId() == memberBootId || result.bootId() == 0 ? null : Probes.OTHER_PROCESS;
+            case NO_CONNECTION -> Probes.NO_CONNECTION;
+            case NO_ANSWER -> Probes.NO_ANSWER;
+            case LARGE_REQUEST_LOST -> Probes.LARGE_REQUEST_LOST;
+            case LARGE_REPLY_LOST -> Probes.LARGE_REPLY_LOST;
+            case DAMAGED -> Probes.DAMAGED;
+        };
+    }
+}
