@@ -90,7 +90,58 @@ class ClientCommandsTest {
 
         assertThat(run.status()).isEqualTo(ExitStatus.SIBLINGS);
         assertThat(run.out()).isEqualTo("a:1\tmilk\nb:1\t/w== (base64)\nc:1\t(deleted)\n");
-        assertThat(run.err()).contains("3 siblings").contains("context: both");
+        assertThat(run.err()).contains("3 siblings", "put --replace", "context: both");
+    }
+
+    /** Lets the node answer a read of a key with {@code read}, and take every write. */
+    private void answerReadsWith(String consistency, Reply read) {
+        node.answering(asked -> asked.uri().startsWith("/v1/buckets/")
+                ? Reply.json("{\"bucket\":\"b\",\"consistency\":\"" + consistency + "\"}")
+                : asked.method().equals("GET") ? read : Reply.of(204, ""));
+    }
+
+    @Test
+    void put_with_replace_sends_the_context_of_whatever_a_read_finds() {
+        for (int status : new int[] {200, 300, 404}) {
+            answerReadsWith("eventual", Reply.of(status, "", "Gramme-Context: seen" + status));
+
+            Run run = Terminal.run("put", "b", "k", "v", "--replace", "--r", "3", "-u", node.url());
+
+            assertThat(run.status()).isZero();
+            assertThat(node.uris()).endsWith("GET /v1/kv/b/k?r=3&resolve=siblings", "PUT /v1/kv/b/k?r=3");
+            assertThat(node.asked.getLast().header("Gramme-Context")).isEqualTo("seen" + status);
+        }
+    }
+
+    @Test
+    void put_with_replace_is_unconditional_in_a_strong_bucket() {
+        answerReadsWith("strong", Reply.of(200, "", "Gramme-Context: seen"));
+
+        assertThat(Terminal.run("put", "b", "k", "v", "--replace", "-u", node.url())
+                        .status())
+                .isZero();
+        assertThat(node.asked.getLast().header("Gramme-Context")).isNull();
+    }
+
+    @Test
+    void put_with_replace_writes_nothing_if_the_read_fails() {
+        answerReadsWith("eventual", Reply.problem(503, "unavailable", ""));
+
+        Run run = Terminal.run("put", "b", "k", "v", "--replace", "--json", "-u", node.url());
+
+        assertThat(run.status()).isEqualTo(ExitStatus.FAILED);
+        assertThat(run.out()).contains("\"failed\"");
+        assertThat(node.uris()).noneMatch(uri -> uri.startsWith("PUT"));
+    }
+
+    @Test
+    void put_with_replace_takes_no_other_context_or_condition() {
+        for (String flag : List.of("--context=abc", "--if-absent")) {
+            assertThat(Terminal.run("put", "b", "k", "v", "--replace", flag, "-u", node.url())
+                            .status())
+                    .isEqualTo(ExitStatus.USAGE);
+        }
+        assertThat(node.uris()).isEmpty();
     }
 
     @Test

@@ -22,6 +22,10 @@ final class ContextFlag {
         return !contexts.isEmpty();
     }
 
+    void set(String context) {
+        contexts = List.of(context);
+    }
+
     HttpRequest.Builder addTo(HttpRequest.Builder request) {
         return isGiven() ? request.header("Gramme-Context", String.join(",", contexts)) : request;
     }

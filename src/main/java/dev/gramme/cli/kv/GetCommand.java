@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "get",
         description = {
             "Print the value of a key or record.",
-            "If the key has siblings, print all of them, and the context with which a put replaces them. --json prints"
+            "If the key has siblings, print all of them, and their context. 'put --replace' replaces them. --json prints"
                     + " all siblings even if the bucket resolves them to the latest."
         },
         exitCodeList = {
@@ -94,7 +94,8 @@ public final class GetCommand extends ClientCommand {
 
     private int siblings(HttpResponse<byte[]> response) {
         Siblings all = RestClient.read(response.body(), Siblings.class);
-        System.err.println(all.siblings().size() + " siblings: merge them and put the result with this context");
+        System.err.println(all.siblings().size()
+                + " siblings: merge them, and write the result with put --replace or put --context");
         StringBuilder text = new StringBuilder();
         for (Siblings.Sibling sibling : all.siblings()) {
             String value = sibling.text() == null ? sibling.value() + " (base64)" : sibling.text();

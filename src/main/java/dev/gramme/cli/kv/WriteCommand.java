@@ -59,11 +59,11 @@ abstract class WriteCommand extends ClientCommand {
     }
 
     NamedBucket target(KeyArguments key) {
-        return target(() -> key.forWriting(restClient, flags.patience()));
+        return beforeWriting(() -> key.forWriting(restClient, flags.patience()));
     }
 
     /** With {@code --json}, a failed lookup is reported like any other failed write. */
-    NamedBucket target(Supplier<NamedBucket> lookUp) {
+    <T> T beforeWriting(Supplier<T> lookUp) {
         try {
             return lookUp.get();
         } catch (RestClient.RequestFailedException e) {
