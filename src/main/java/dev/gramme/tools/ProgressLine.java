@@ -13,8 +13,10 @@ public final class ProgressLine {
     private final @Nullable Console terminal = System.console();
     private boolean isShown;
     private long shownNanos = System.nanoTime();
+    private String waitingFor = "";
+    private long waitingNanos = shownNanos - LINE_EVERY_NANOS;
 
-    public void show(String text) {
+    public synchronized void show(String text) {
         if (terminal != null) {
             isShown = true;
             terminal.writer().print("\r" + text + "\u001b[K");
@@ -22,6 +24,23 @@ public final class ProgressLine {
         } else if (System.nanoTime() - shownNanos >= LINE_EVERY_NANOS) {
             shownNanos = System.nanoTime();
             System.err.println(text);
+        }
+    }
+
+    /**
+     * Says at once why the work stands still, on a line of its own. Another reason follows after ten seconds at the
+     * earliest.
+     *
+     * @param reason null if the work goes on
+     */
+    public synchronized void waitingFor(@Nullable String reason) {
+        if (reason == null) {
+            waitingFor = "";
+        } else if (!reason.equals(waitingFor) && System.nanoTime() - waitingNanos >= LINE_EVERY_NANOS) {
+            waitingFor = reason;
+            waitingNanos = System.nanoTime();
+            clear();
+            System.err.println("waiting: " + reason);
         }
     }
 

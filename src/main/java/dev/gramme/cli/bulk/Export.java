@@ -1,6 +1,7 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.KeyList;
+import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.Workers;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
@@ -32,16 +33,18 @@ final class Export {
     private final String query;
     private final RestClient restClient;
     private final ExportLines lines;
+    private final ProgressLine progress;
     private final Queue<String> parts = new ConcurrentLinkedQueue<>();
     private final AtomicLong partsDone = new AtomicLong();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
 
     /** @param query of the listings, with its question mark */
-    Export(String bucket, String query, RestClient restClient, ExportLines lines) {
+    Export(String bucket, String query, RestClient restClient, ExportLines lines, ProgressLine progress) {
         this.bucket = bucket;
         this.query = query;
         this.restClient = restClient;
         this.lines = lines;
+        this.progress = progress;
     }
 
     /**
@@ -78,6 +81,11 @@ final class Export {
      * when all of it has arrived.
      */
     private KeyList page(String path) {
-        return Retries.within(GIVE_UP).run(() -> restClient.get(path, KeyList.class));
+        return Retries.within(GIVE_UP).reportingTo(this::waitFor).run(() -> restClient.get(path, KeyList.class));
+    }
+
+    private void waitFor(RestClient.RequestFailedException cause) {
+        progress.waitingFor(
+                cause.getMessage() + "\nThe export tries again for up to " + GIVE_UP.toSeconds() + " seconds.");
     }
 }

@@ -179,7 +179,7 @@ public final class ExportCommand extends ClientCommand {
             }
         }
         String query = "?values=true&prefix=" + RestPaths.encode(wanted) + "&quorum=" + (sloppy ? "sloppy" : "strict");
-        String failure = new Export(from, query, restClient, lines).run(show);
+        String failure = new Export(from, query, restClient, lines, progress).run(show);
         if (failure != null) {
             throw new IOException(failure + incomplete(out));
         }

@@ -132,10 +132,9 @@ final class BulkDelete {
         DeleteStatus status = first;
         ProgressLine line = new ProgressLine();
         while (status.state().equals("running")) {
-            String waiting = status.waitingFor() == null ? "" : "  waiting: " + status.waitingFor();
+            line.waitingFor(status.waitingFor());
             line.show(Units.bar(status.progress(), BAR_WIDTH)
-                    + String.format(Locale.ROOT, " %3.0f%%  %,d deleted", 100 * status.progress(), status.deleted())
-                    + waiting);
+                    + String.format(Locale.ROOT, " %3.0f%%  %,d deleted", 100 * status.progress(), status.deleted()));
             try {
                 status = restClient.poll(first.link(), DeleteStatus.class);
             } catch (RestClient.RequestFailedException e) {

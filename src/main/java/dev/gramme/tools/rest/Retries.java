@@ -4,6 +4,7 @@ import dev.gramme.protocol.core.Backoff;
 import dev.gramme.tools.rest.RestClient.RequestFailedException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -21,6 +22,7 @@ public final class Retries {
     private final Backoff pauses;
     private final Predicate<RequestFailedException> goesOn;
     private boolean warns;
+    private Consumer<RequestFailedException> listener = failure -> {};
 
     /** @param goesOn is asked after each failure that may pass */
     public Retries(long firstPauseMillis, Predicate<RequestFailedException> goesOn) {
@@ -37,6 +39,12 @@ public final class Retries {
     /** Reports the first retry on standard error. */
     public Retries withWarning() {
         warns = true;
+        return this;
+    }
+
+    /** Reports each failure that will be retried. */
+    public Retries reportingTo(Consumer<RequestFailedException> told) {
+        listener = told;
         return this;
     }
 
@@ -59,6 +67,7 @@ public final class Retries {
                 || !goesOn.test(failure)) {
             throw failure;
         }
+        listener.accept(failure);
         if (warns) {
             warns = false;
             System.err.println("gramme: warning: trying again: " + failure.getMessage());

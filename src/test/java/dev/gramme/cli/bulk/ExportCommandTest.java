@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -190,6 +191,21 @@ class ExportCommandTest {
 
         assertThat(run.err()).contains("the exported bucket had {\"conflictPolicy\":\"strong\"}");
         assertThat(run("", "bucket get copy").out()).contains("conflictPolicy=merge", "ttlSeconds=60");
+    }
+
+    @Test
+    void an_export_says_what_it_is_waiting_for() {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        node.answering(asked ->
+                asked.uri().startsWith("/v1/kv/") && !asked.uri().contains("parts=") && !hasFailed.getAndSet(true)
+                        ? Reply.problem(503, "unavailable", "")
+                        : answer(asked));
+
+        Run run = run("", "export b");
+
+        assertThat(run.status()).isZero();
+        assertThat(run.err()).startsWith("waiting: It is unavailable");
+        assertThat(run.out()).hasLineCount(2);
     }
 
     @Test

@@ -38,8 +38,24 @@ class DeleteCommandTest {
     }
 
     private static Reply status(String state) {
+        return status(state, null);
+    }
+
+    private static Reply status(String state, String waitingFor) {
         DeleteStatus status = new DeleteStatus(
-                LINK, "carts", "a", null, null, null, null, null, state, 1_234, 0.5, "2026-12-20T00:00:00Z", null);
+                LINK,
+                "carts",
+                "a",
+                null,
+                null,
+                null,
+                null,
+                null,
+                state,
+                1_234,
+                0.5,
+                "2026-12-20T00:00:00Z",
+                waitingFor);
         return Reply.json(new String(Json.write(status), StandardCharsets.UTF_8));
     }
 
@@ -51,6 +67,15 @@ class DeleteCommandTest {
         assertThat(run.out()).isEqualTo("Delete all keys of carts that begin with \"a/b\"? [y/N] ");
         assertThat(run.err()).isEqualTo("done: 1,234 keys of carts were deleted\n");
         assertThat(node.uris()).containsExactly("DELETE /v1/kv/carts?prefix=a%2Fb", "GET " + LINK);
+    }
+
+    @Test
+    void a_delete_says_once_what_it_is_waiting_for() {
+        node.answering(asked -> node.asked.size() < 3 ? status("running", "n2 is down") : status("done"));
+
+        Run run = Terminal.run("delete", "carts", "--prefix", "a", "--yes", "-u", node.url());
+
+        assertThat(run.err()).startsWith("waiting: n2 is down\n").containsOnlyOnce("waiting");
     }
 
     @Test
