@@ -1,5 +1,6 @@
 package dev.gramme.cli;
 
+import dev.gramme.cli.demo.RunningDemos;
 import dev.gramme.runtime.settings.InstalledNode;
 import dev.gramme.tls.CertificateFiles;
 import dev.gramme.tools.rest.RestClient;
@@ -48,7 +49,7 @@ public final class ConnectionFlags implements RestClient.Authentication {
     private @Nullable Path certificate;
 
     public RestClient newClient() {
-        return new RestClient(this::urls, this);
+        return new RestClient(this::urls, this).withAdvice(RunningDemos::advice);
     }
 
     private List<String> urls() {

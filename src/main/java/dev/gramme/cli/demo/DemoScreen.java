@@ -39,10 +39,11 @@ final class DemoScreen {
         String gramme = OwnExecutable.launcher();
         System.out.println();
         System.out.println("All " + nodes.size() + " nodes are ready. In another terminal, try:");
-        System.out.println("  curl -i -X PUT -d hello " + url + "/v1/kv/greetings/demo");
+        System.out.println("  export GRAMME_URL=" + url + (second.equals(url) ? "" : "," + second));
+        System.out.println("  " + gramme + " put greetings demo hello --replace");
         System.out.println("  curl -i " + second + "/v1/kv/greetings/demo");
-        System.out.println("  " + gramme + " explain greetings demo -u " + url);
-        System.out.println("  " + gramme + " status -u " + url);
+        System.out.println("  " + gramme + " explain greetings demo");
+        System.out.println("  " + gramme + " status");
         System.out.println("  kill -9 " + pid(victim) + "   # kills " + victim.id() + "; writes still succeed");
         System.out.println("  " + victim.script() + " &   # starts it again");
         if (!victim.zone().equals(nodes.getFirst().zone())) {

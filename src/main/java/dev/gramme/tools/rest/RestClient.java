@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +81,7 @@ public final class RestClient {
     /** Whether a background thread has been started to initialize Jackson. */
     private volatile boolean isJsonWarmedUp;
 
+    private Function<List<String>, String> advice = triedUrls -> "";
     private @Nullable HttpClient client;
     private @Nullable Nodes nodes;
     private @Nullable String authorization;
@@ -95,6 +97,12 @@ public final class RestClient {
         this.identifiedUrls = identifiedUrls;
         this.givenUrls = urls;
         this.authentication = authentication;
+    }
+
+    /** @param more returns what to append to the message that none of these URLs has answered */
+    public RestClient withAdvice(Function<List<String>, String> more) {
+        advice = more;
+        return this;
     }
 
     /** Returns a client with the same credentials, for URLs that were given or that {@link RingMembers} has found. */
@@ -222,7 +230,8 @@ public final class RestClient {
         }
         throw new RequestFailedException(
                 "no node answered:" + tried
-                        + "\nCheck that a node is running there, or name another one with --url http://HOST:PORT",
+                        + "\nCheck that a node is running there, or name another one with --url http://HOST:PORT"
+                        + advice.apply(order),
                 maybeDone);
     }
 
