@@ -111,10 +111,9 @@ public enum ProblemKind {
     UNSUPPORTED_TYPE(415, "The operation does not accept this content type", "Send application/json."),
     RENEWAL_WITH_BODY(
             415,
-            "This bucket does not accept a PATCH with a body",
-            "In this bucket, PATCH only renews a value's expiry: leave the body out. To change the value, use PUT. To"
-                    + " change parts of JSON documents with PATCH, set the bucket's conflictPolicy to merge, or use a"
-                    + " strong bucket."),
+            "This bucket does not hold documents",
+            "Set the bucket's conflictPolicy to merge, or use a strong bucket. Here, only a PATCH without a body works,"
+                    + " which renews the expiry."),
     LATE_ATTEMPT(
             410,
             "This attempt of a hedged write is too late",

@@ -82,7 +82,7 @@ class RenewalResourceTest {
                 .patch(KEY)
                 .then()
                 .statusCode(415)
-                .body(field("hint", containsString("PUT")));
+                .body(field("hint", containsString("write the whole value")));
         given().patch(KEY).then().statusCode(400).body(field("hint", containsString("ttlSeconds")));
         given().header("Gramme-Ttl", "never").patch(KEY).then().statusCode(400);
         given().header("Gramme-Ttl", "60")

@@ -345,7 +345,7 @@ final class BatchRun {
         if (!documents.canPatch(operation.request().key())) {
             throw ProblemKind.BAD_REQUEST.failed(
                     "the bucket " + bucket + " does not merge documents, so its values can't be patched",
-                    "Use put, or set the bucket's conflictPolicy to merge, or use a strong bucket.");
+                    DocumentWrites.howToAllowChanges(bucket));
         }
         Bytes change = operation.valueWithin(limits);
         return documents.patch(

@@ -206,6 +206,7 @@ public final class KvWrites {
                                                 .policy()
                                                 .text()
                                         + ", so no part of a value can be changed")
+                        .withHint(DocumentWrites.howToAllowChanges(key.bucket()))
                         .withOutcome(Problem.FAILED));
         Conditions conditions = Conditions.of(headers);
         int bucketTtl = buckets.properties(key.bucket()).ttlSeconds();

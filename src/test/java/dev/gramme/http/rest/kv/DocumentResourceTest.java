@@ -280,14 +280,14 @@ class DocumentResourceTest {
     }
 
     @Test
-    void in_other_buckets_a_patch_with_a_body_names_the_property_that_it_needs() {
+    void in_other_buckets_a_patch_with_a_body_names_the_command_that_allows_it() {
         given().body("v").put("/v1/kv/b/k");
         json("{\"increment\":{\"/visits\":1}}")
                 .patch("/v1/kv/b/k")
                 .then()
                 .statusCode(415)
                 .body(field("detail", containsString("the bucket b has the conflictPolicy siblings")))
-                .body(field("hint", containsString("conflictPolicy to merge")));
+                .body(field("hint", containsString("gramme bucket set b --conflict-policy merge")));
     }
 
     /** Two nodes have set the name at the same time. */
@@ -372,6 +372,7 @@ class DocumentResourceTest {
         assertTrue(answers[0].startsWith("{\"status\":204"), answers[0]);
         assertTrue(answers[1].startsWith("{\"status\":204"), answers[1]);
         assertTrue(answers[2].contains("does not merge documents"), answers[2]);
+        assertTrue(answers[2].contains("--conflict-policy merge"), answers[2]);
         assertTrue(answers[3].contains("\"text\":\"{\\\"visits\\\":1.1}\""), answers[3]);
     }
 
