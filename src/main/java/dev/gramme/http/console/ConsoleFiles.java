@@ -20,7 +20,8 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the static files of the web console, with gzip, and redirects {@code /console} to {@code /console/}.
+ * Serves the static files of the web console, with gzip, and leads browsers there from {@code /} and
+ * {@code /console}.
  *
  * <p>Quarkus's own handler is not used because it compresses either all answers or none, and stored values must be sent
  * as they are. It also needs a directory for temporary files, which some containers lack.
@@ -56,10 +57,27 @@ public class ConsoleFiles {
         this.vertx = vertx;
     }
 
-    /** No other request meets these routes. */
     void addRoutes(@Observes Router router) {
+        router.get("/").order(ORDER).handler(ConsoleFiles::redirectBrowser);
         for (String path : List.of(PAGE, "/_static/lit-html/", "/webjars/uplot/")) {
             router.route(path + '*').order(ORDER).handler(this::answer);
+        }
+    }
+
+    /**
+     * The root is also DynamoDB's health check, which must not be redirected. Some HTTP libraries accept
+     * {@code text/html} by default, but only browsers ask for XHTML.
+     */
+    private static void redirectBrowser(RoutingContext http) {
+        http.response().putHeader(HttpHeaders.VARY, "Accept");
+        if (http.request().headers().getAll(HttpHeaders.ACCEPT).stream()
+                .anyMatch(types -> types.contains("application/xhtml+xml"))) {
+            http.response()
+                    .setStatusCode(302)
+                    .putHeader(HttpHeaders.LOCATION, "console/")
+                    .end();
+        } else {
+            http.next();
         }
     }
 
