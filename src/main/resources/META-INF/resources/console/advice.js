@@ -4,7 +4,6 @@ import { printable } from './format.js';
 import { html, nothing } from './lib.js';
 
 const STYLES = { critical: 'bad', warning: 'warn', info: 'info' };
-const VERDICTS = { critical: 'Unhealthy', warning: 'Needs attention' };
 
 /** By rule, the view that helps with a finding. */
 const LINKS = {
@@ -16,13 +15,6 @@ const LINKS = {
   'hot-key': () => html`<a href="#/top">View the hottest keys</a>`,
   'many-siblings': () => html`<a href="#/top">View the keys with siblings</a>`,
 };
-
-/** @param findings the worst first; undefined until the node has answered */
-export function verdictOf(findings) {
-  if (!findings) return { style: 'quiet', words: 'Checking …' };
-  const worst = findings[0]?.level;
-  return { style: STYLES[worst] ?? 'good', words: VERDICTS[worst] ?? 'Healthy' };
-}
 
 export const adviceFor = (findings) =>
   findings?.length

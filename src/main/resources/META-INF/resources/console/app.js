@@ -253,6 +253,11 @@ function drawHead() {
   );
 }
 
+// A browser ignores a link to the current address, but people click on it to see the latest data.
+document.addEventListener('click', (event) => {
+  const isPlain = !(event.ctrlKey || event.metaKey || event.shiftKey);
+  if (isPlain && event.target.closest('a')?.href === location.href) open();
+});
 window.addEventListener('hashchange', () => {
   note('action');
   window.scrollTo({ top: 0 });

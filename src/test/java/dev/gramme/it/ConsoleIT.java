@@ -82,8 +82,10 @@ class ConsoleIT {
     @Test
     void the_cluster_view_shows_the_ring_and_all_members() {
         Members.awaitAllUp(cluster);
-        tab.open(consoleOf(node), "cluster");
+        tab.leave();
+        tab.open(node.url() + "/", "cluster");
         tab.see("#health", "Healthy");
+        assertThat(tab.address()).startsWith(consoleOf(node));
         for (TestNode member : cluster.nodes()) {
             tab.see("#member-" + member.id(), "up");
             assertThat(tab.run(
@@ -183,11 +185,13 @@ class ConsoleIT {
         tab.open(consoleOf(node), "key", "bucket", "carts", "key", "ann");
         tab.see("#sibling-A mark", "book");
         tab.see("#sibling-B mark", "pen");
+        assertThat(tab.text("#badges")).isEqualTo("2 siblings");
         tab.see("#replicas", "All replicas are in sync");
         assertThat(tab.valueOf("#new-text")).contains("book", "pen");
         tab.type("#new-text", "{\"items\":[\"book\",\"pen\",\"ink\"]}");
         tab.click("#save");
         tab.see("#value", "ink");
+        assertThat(tab.text("#badges")).isEmpty();
 
         for (TestNode each : cluster.nodes()) {
             HttpResponse<String> read = each.get("/v1/kv/carts/ann?r=3");
@@ -365,6 +369,7 @@ class ConsoleIT {
                 .as("before, after, and what moves")
                 .isEqualTo(3);
         tab.see("#shares", "n4");
+        assertThat(tab.valueOf("#old-node")).as("the node to replace").isEmpty();
         tab.click("#commit");
         tab.click("#agree");
         tab.see("#note-action", "The ring is now at version " + (ring + 1));
@@ -438,6 +443,7 @@ class ConsoleIT {
         tab.see("#here", "n1");
         assertThat(tab.address()).isEqualTo(consoleOf(node) + "#/cluster");
         tab.see("#health", "n3 is down");
+        assertThat(tab.text("#health .summary")).contains("All keys are served", "n3 is not");
         tab.see("#links td.link-broken", "no link");
         assertThat(tab.problems()).allMatch(problem -> problem.matches(".*(ERR_CONNECTION_|ERR_EMPTY_RESPONSE).*"));
         killed.start().awaitReady();

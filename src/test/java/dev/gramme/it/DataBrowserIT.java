@@ -118,6 +118,25 @@ class DataBrowserIT {
     }
 
     @Test
+    void lists_follow_the_data_and_keep_what_is_being_typed() {
+        open("prefix", "followed");
+        tab.see("main", "No matching buckets");
+        node.put("/v1/kv/followed/first", "v");
+        tab.click("#buckets a", "followed");
+        tab.type("#key", "half a na");
+        node.put("/v1/kv/followed/second", "v");
+        tab.see("#keys", "second");
+        assertThat(tab.valueOf("#key")).isEqualTo("half a na");
+
+        // A link to the current page loads it anew.
+        open();
+        tab.type("#bucket", "half a na");
+        tab.click("#view-data");
+        tab.see("#bucket", "");
+        assertThat(tab.valueOf("#bucket")).isEmpty();
+    }
+
+    @Test
     void keys_are_counted_and_sorted_across_pages_and_none_can_reverse_its_name() {
         node.post(
                 "/v1/batch",
@@ -178,6 +197,8 @@ class DataBrowserIT {
 
     @Test
     void an_index_is_added_queried_and_dropped_without_touching_others() {
+        // The page may repeat its query just after the index is dropped.
+        refusals = "400|503";
         List<String> cities = List.of("Rome", "Oslo", "Rome", "Rome");
         for (int i = 0; i < cities.size(); i++) {
             node.put("/v1/kv/sales/s" + i, json("{'city':'%s','total':%d}").formatted(cities.get(i), 11 - i));
@@ -452,7 +473,7 @@ class DataBrowserIT {
     private static void assertFits(String css, String text) {
         tab.see(css, text);
         assertThat(tab.run("return innerWidth")).isEqualTo(360L);
-        assertThat(tab.run("return [...document.querySelectorAll('html, .panel')]"
+        assertThat(tab.run("return [...document.querySelectorAll('html, nav, .panel')]"
                         + ".filter(e => e.scrollWidth > e.clientWidth).map(e => e.tagName + '#' + e.id)"))
                 .as(css)
                 .isEqualTo(List.of());

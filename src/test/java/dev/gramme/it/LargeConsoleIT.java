@@ -76,6 +76,8 @@ class LargeConsoleIT {
     @Test
     void each_view_shows_a_large_cluster_with_few_elements() {
         measure("the cluster", "/v1/cluster/status", "cluster");
+        tab.see("#health .summary", "All keys are served");
+        tab.see("#members tbody tr:first-child", "n07");
         assertThat(tab.count("svg.ring path")).as("an outline for each member").isEqualTo(LargeCluster.MEMBERS);
         assertThat(tab.count("#links path.link-troubled")).isOne();
         tab.see("#tile-certificates .bad", "Expired");
@@ -84,8 +86,8 @@ class LargeConsoleIT {
         measure("the last hour", "", "live");
         tab.see("#chart-p99Millis .legend", " others: ");
         tab.see("#chart-memoryBytes .legend", "No value for 50 nodes");
-        tab.see("#events li:first-child", "n07 is down");
-        tab.see("#events li:nth-child(2)", "38 more like this on n07");
+        tab.see("#events li:first-child", "38 more like this on n07");
+        tab.see("#events li:nth-child(2)", "n07 is down");
         measure("a plan", "/v1/cluster/status", "change");
 
         measure("buckets", "", "data");

@@ -6,6 +6,7 @@ import { may, scopesOf } from '../identity.js';
 import { isOfTable } from '../keys.js';
 import { html, nothing } from '../lib.js';
 import { filter, input, search } from '../parts/fields.js';
+import { follow } from '../parts/follow.js';
 import { address, empty } from '../parts/frame.js';
 import { pages } from '../parts/pages.js';
 import { call } from '../tables/dynamodb.js';
@@ -20,10 +21,9 @@ const TABLE_CHARACTERS = 28;
 export async function showBuckets(page) {
   const prefix = page.query.get('prefix') ?? '';
   const after = page.query.get('after');
-  const found = await (may('read')
-    ? readBuckets(prefix, after)
-    : readOwnPage(prefix, Number(page.query.get('page')) || 1));
-  page.show(view(page, found));
+  const read = () =>
+    may('read') ? readBuckets(prefix, after) : readOwnPage(prefix, Number(page.query.get('page')) || 1);
+  await follow(page, read, (found) => page.show(view(page, found)));
 }
 
 const byName = (one, other) => (one.name < other.name ? -1 : 1);

@@ -4,6 +4,7 @@ import { get } from '../api.js';
 import { agrees } from '../dialog.js';
 import { html, nothing } from '../lib.js';
 import { filter, input, order, search, select, valuesOf } from '../parts/fields.js';
+import { follow } from '../parts/follow.js';
 import { empty } from '../parts/frame.js';
 import { keysPath, listing, readPage, row } from './listing.js';
 import { propertiesOf, setProperties } from './properties.js';
@@ -28,13 +29,18 @@ export async function showIndexes(page, { bucket, indexes = {} }) {
         ${adder(page, bucket)}
       </div>`,
     );
+  const read = () => readPage(page, bucket, ['index', 'equals', 'from', 'to', 'prefix', 'reverse']);
+  const drawResult = (latest) => {
+    found = latest;
+    draw();
+  };
   do {
     if (percents.size) await page.pause(REFRESH_MILLIS);
     const building = names.filter((name) => percents.get(name) !== READY);
     await Promise.all(building.map(async (name) => percents.set(name, await percentBuilt(bucket, name))));
     if (!found && page.query.has('equals') && percents.get(page.query.get('index')) === READY)
-      found = await readPage(page, bucket, ['index', 'equals', 'from', 'to', 'prefix', 'reverse']);
-    draw();
+      await follow(page, read, drawResult);
+    else draw();
   } while (!page.signal.aborted && [...percents.values()].some((percent) => percent < READY));
 }
 

@@ -5,6 +5,7 @@ import { printable } from '../format.js';
 import { isOfTable, isRecord, linkTo, partsOf, pathOf, withoutSort } from '../keys.js';
 import { html, nothing } from '../lib.js';
 import { filter, input, search, valuesOf } from '../parts/fields.js';
+import { follow } from '../parts/follow.js';
 import { address, asResult } from '../parts/frame.js';
 import { fromFile, read, write } from '../values.js';
 import { deletes } from './deletes.js';
@@ -18,7 +19,7 @@ const RECORDS_OF_A_KEY = 3;
 export async function showKeys(page, properties) {
   const { bucket } = properties;
   const prefix = page.query.get('prefix') ?? '';
-  const found = await readKeys(page, bucket, grouped).catch(asResult);
+  let found;
   const running = deletes(page, bucket, prefix);
   const line = (key) => (key.isMore ? more(bucket, key) : row(page, bucket, key, partsOf(key).at(-1)));
   const draw = () =>
@@ -35,7 +36,11 @@ export async function showKeys(page, properties) {
         </div>
       </div>`,
     );
-  draw();
+  const list = () => readKeys(page, bucket, grouped).catch(asResult);
+  await follow(page, list, (latest) => {
+    found = latest;
+    draw();
+  });
   if (!found.refusal) running.follow(draw);
 }
 

@@ -30,7 +30,8 @@ export function whereabouts({ token, partition, replicas, merged }, colours, has
   ];
   const share = parseInt(token.slice(0, TOKEN_DIGITS), 16) / 16 ** TOKEN_DIGITS;
   const owners = replicas.filter((replica) => replica.owner);
-  const behind = owners.filter((replica) => !current.every(({ dot }) => holds(replica, dot)));
+  const isAnySilent = owners.some(({ siblings }) => !siblings);
+  const behind = owners.filter((replica) => replica.siblings && !current.every(({ dot }) => holds(replica, dot)));
   return html`<section class="panel" id="replicas">
     <h2>Replicas</h2>
     <div class="place-row">
@@ -56,13 +57,13 @@ export function whereabouts({ token, partition, replicas, merged }, colours, has
                 ${swatch(colours.get(replica.node))}<strong>${replica.node}</strong>
                 <small
                   >${replica.owner ? 'owner' : 'fallback'}${replica.hinted ? ', holds a hint' : ''}
-                  ${replica.liveness === 'up' ? nothing : html`<span class="bad">${replica.liveness}</span>`}</small
+                  ${['up', replica.answer].includes(replica.liveness) ? nothing : html`<span class="bad">${replica.liveness}</span>`}</small
                 >
               </td>
               ${
                 replica.siblings
                   ? columns.map((column) => cell(replica, column))
-                  : html`<td colspan=${Math.max(1, columns.length)} class="bad">${replica.answer}</td>`
+                  : html`<td colspan=${Math.max(1, columns.length)} class="middle bad">${replica.answer}</td>`
               }
             </tr>`,
         )}
@@ -75,13 +76,13 @@ export function whereabouts({ token, partition, replicas, merged }, colours, has
           </p>`
         : nothing
     }
-    <p class="quiet">${summary(columns.length > 0, behind.length > 0, hasOnlyRecords)}</p>
+    <p class="quiet">${summary(columns.length > 0, behind.length > 0, isAnySilent, hasOnlyRecords)}</p>
   </section>`;
 }
 
-function summary(hasVersions, isAnyBehind, hasOnlyRecords) {
+function summary(hasVersions, isAnyBehind, isAnySilent, hasOnlyRecords) {
   if (isAnyBehind) return 'Some replicas are out of date. Read repair or anti-entropy will update them.';
-  if (hasVersions) return 'All replicas are in sync.';
+  if (hasVersions) return isAnySilent ? 'The replicas that answered are in sync.' : 'All replicas are in sync.';
   return hasOnlyRecords
     ? "These nodes store the key's records. Open a record to compare its replicas."
     : 'No replica that answered has a value.';

@@ -1,4 +1,4 @@
-// The list of restarts, ring changes and findings beside the charts.
+// The list of restarts, ring changes and findings beside the charts, the newest first.
 
 import { count, duration, list, time } from '../format.js';
 import { html, nothing } from '../lib.js';
@@ -16,7 +16,7 @@ export function eventList({ events, now, step, times }, pointed, point) {
   const at = times[pointed];
   const shown = events
     .filter(({ fromSeconds, untilSeconds }) => !at || (fromSeconds <= at && at - step < untilSeconds))
-    .sort((one, other) => isCritical(other) - isCritical(one) || other.untilSeconds - one.untilSeconds);
+    .sort((one, other) => other.fromSeconds - one.fromSeconds);
   const item = (group) => {
     const { kind, level, title } = group[0];
     return html`<li
@@ -36,7 +36,6 @@ export function eventList({ events, now, step, times }, pointed, point) {
   </section>`;
 }
 
-const isCritical = ({ level }) => level === 'critical';
 const isOngoing = ({ untilSeconds }, now) => now - untilSeconds <= ONGOING_SECONDS;
 
 /** Joins the restarts of each node, and the brief warnings of each rule that have ended. */

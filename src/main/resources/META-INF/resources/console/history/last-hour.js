@@ -8,7 +8,7 @@ import { nodes } from '../loads.js';
 import { chartIn } from './chart.js';
 import { eventList } from './events.js';
 import { MEASURES } from './measures.js';
-import { timelineOf } from './timeline.js';
+import { fittingMinutes, timelineOf } from './timeline.js';
 
 const REFRESH_MILLIS = 10_000;
 const LEAST_ZOOM_SECONDS = 60;
@@ -30,8 +30,8 @@ export class LastHour {
 
   /** @param changed is called when the timeline or the pointer has changed */
   constructor(page, measures, changed) {
-    const minutes = Object.hasOwn(RANGES, page.query.get('minutes')) ? page.query.get('minutes') : '60';
-    Object.assign(this, { page, measures, changed, minutes });
+    const chosen = Object.hasOwn(RANGES, page.query.get('minutes')) ? page.query.get('minutes') : undefined;
+    Object.assign(this, { page, measures, changed, chosen, minutes: chosen ?? '60' });
     page.signal.addEventListener('abort', () => this.#charts.forEach((chart) => chart.drop()));
     this.#draw();
     page.every(REFRESH_MILLIS, () => this.#refresh());
@@ -55,6 +55,7 @@ export class LastHour {
       loadPlot(),
     ]);
     if (this.page.signal.aborted) return;
+    this.minutes = this.chosen ?? fittingMinutes(history, Object.keys(RANGES));
     this.timeline = timelineOf(history, this.minutes * 60, (id) => nodes.get(id)?.seen ?? []);
     const ofMembers = coloursOf(members);
     this.colours = new Map(this.timeline.ids.map((id) => [id, ofMembers.get(id) ?? 'grey']));
@@ -87,7 +88,7 @@ export class LastHour {
   #draw() {
     const { timeline, pointed, page } = this;
     const range = (minutes) =>
-      html`<a href=${page.link({ minutes })} aria-current=${minutes === this.minutes ? 'true' : nothing}
+      html`<a href=${page.link({ minutes })} aria-current=${minutes === this.minutes && !this.zoom ? 'true' : nothing}
         >${minutes} min</a
       >`;
     const figure = (measure) =>
@@ -98,7 +99,7 @@ export class LastHour {
       </figure>`;
     render(
       html`<div class="row centred">
-          <h2>The last ${RANGES[this.minutes]}</h2>
+          <h2>${this.zoom?.map((seconds) => time(seconds * 1000)).join(' to ') ?? `The last ${RANGES[this.minutes]}`}</h2>
           <span class="quiet">${timeline ? this.#remark() : 'Loading …'}</span>
           <button class="plain" ?hidden=${!this.zoom} @click=${() => this.zoomTo(undefined)}>Zoom out</button>
           <nav class="ranges" aria-label="Period">${Object.keys(RANGES).map(range)}</nav>

@@ -2,16 +2,17 @@
 
 import { MEASURES } from './measures.js';
 
-const LEAST_SECONDS = 300;
+/** Returns the shortest of these periods that holds all samples, or else the longest. */
+export const fittingMinutes = ({ nowSeconds: now, nodes }, choices) =>
+  choices.find((minutes) => nodes.every(({ times }) => !(times[0] < now - 60 * minutes))) ?? choices.at(-1);
 
 /**
  * @param history the answer of `v1/cluster/history`
- * @param seconds how far to look back. The axis is shorter while the cluster is young
+ * @param seconds how far to look back
  * @param seenOf returns the samples that this tab has taken of a node without a history
  */
 export function timelineOf({ nowSeconds: now, stepSeconds: step, nodes, events, silentNodes }, seconds, seenOf) {
-  const oldest = Math.min(now - LEAST_SECONDS, ...nodes.map(({ times }) => times[0]));
-  const from = Math.ceil(Math.max(oldest, now - seconds) / step) * step;
+  const from = Math.ceil((now - seconds) / step) * step;
   const times = Array.from({ length: Math.floor((now - from) / step) + 1 }, (_, index) => from + index * step);
   const ids = [...new Set([...nodes.map(({ node }) => node), ...silentNodes])].sort();
   const rows = new Map(ids.map((id) => [id, []]));

@@ -25,7 +25,7 @@ export function forms(page, { members, ring }, hasPlan) {
     zone(page, inRing, choice),
     replicas(page, ring),
   ];
-  const replacement = replace(page, dead.length ? dead : inRing, others, choice);
+  const replacement = replace(page, dead, inRing, others, choice);
   const eviction = dead.length === 1 && !ring.evicted ? [evict(page, dead, choice)] : [];
   // An operator with a dead node looks for what helps.
   const all = dead.length ? [replacement, ...eviction, remove(page, dead, choice), ...usual] : [...usual, replacement];
@@ -95,7 +95,15 @@ function replicas(page, ring) {
   </form>`;
 }
 
-function replace(page, old, others, choice) {
+function replace(page, dead, inRing, others, choice) {
+  // No member is known to be down, so the operator has to pick one deliberately.
+  const anyMember = html`<label
+    >Dead node
+    <select id="old-node" name="old" required>
+      <option value="">None is down</option>
+      ${inRing.map(({ id }) => html`<option>${id}</option>`)}
+    </select></label
+  >`;
   const body = (fields) => ({ old: fields.old.value, new: fields.successor.value });
   return html`<form class="panel" id="replace" @submit=${stage(page, 'replace', body)}>
     <h2>Replace a dead node</h2>
@@ -103,7 +111,8 @@ function replace(page, old, others, choice) {
       others.length
         ? html`<p class="quiet">The new node copies the dead node's partitions from their other replicas.</p>
             <div class="row">
-              ${choice('Dead node', 'old', 'old-node', old)} ${choice('New node', 'successor', 'successor', others)}
+              ${dead.length ? choice('Dead node', 'old', 'old-node', dead) : anyMember}
+              ${choice('New node', 'successor', 'successor', others)}
             </div>
             <button>Stage</button>`
         : html`<p class="quiet">

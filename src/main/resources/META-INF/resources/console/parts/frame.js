@@ -58,6 +58,7 @@ export const empty = (text) => html`<p class="empty">${text}</p>`;
 export function asResult(error) {
   if (!(error instanceof Refusal) || error.status === 401 || error.status >= 500) throw error;
   return {
+    status: error.status,
     refusal: html`<p class="empty bad" id="refused" role="alert">${error.message}<small>${error.hint}</small></p>`,
   };
 }

@@ -3,6 +3,7 @@
 import { printable } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { filter, order, search, select } from '../parts/fields.js';
+import { follow } from '../parts/follow.js';
 import { asResult, empty } from '../parts/frame.js';
 import { pages } from '../parts/pages.js';
 import { oneLine } from '../parts/preview.js';
@@ -17,15 +18,24 @@ const NO_QUERY = { equals: '', is: '', sort: '', and: '', reverse: '', cursor: '
 export async function showItems(page, table) {
   const index = indexesOf(table).find(({ IndexName }) => IndexName === page.query.get('index'));
   const key = partsOf(keyOf(table, index));
-  const found = await read(page, table, index, key).catch(asResult);
-  const draw = (comparison) =>
+  let found;
+  let comparison = page.query.get('is') ?? '=';
+  const draw = () =>
     page.show(
       html`<section class="panel">
-        ${search(page, 'query', controls(page, table, key, comparison, draw), 'Run')}
+        ${search(page, 'query', controls(page, table, key, comparison, compare), 'Run')}
         ${found.refusal ?? results(page, table, found)}
       </section>`,
     );
-  draw(page.query.get('is') ?? '=');
+  const compare = (chosen) => {
+    comparison = chosen;
+    draw();
+  };
+  const list = () => read(page, table, index, key).catch(asResult);
+  await follow(page, list, (latest) => {
+    found = latest;
+    draw();
+  });
 }
 
 /** Returns the first attribute of the partition key and of the sort key, and the further ones of the partition key. */
@@ -69,7 +79,7 @@ function controls(page, table, [partitionKey, sortKey, further], comparison, com
   ];
   return [
     sources.length > 1 ? select('Table or index', 'index', sources, page.query.get('index'), choose) : nothing,
-    filter(page, `${partitionKey.name} equals`, 'equals', { placeholder: 'Empty to scan' }),
+    filter(page, `${partitionKey.name} equals`, 'equals', { placeholder: 'Any' }),
     further.map(({ name }, i) => filter(page, `${name} equals`, `equals${i}`)),
     sortKey ? sortControls() : nothing,
   ];

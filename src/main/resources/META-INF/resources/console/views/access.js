@@ -6,16 +6,28 @@ import { time } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { adding, RIGHTS } from '../parts/new-key.js';
 import { auditLog } from '../parts/audit-log.js';
+import { follow } from '../parts/follow.js';
 import { expiry } from '../parts/tiles.js';
 
 export async function show(page) {
-  const [{ keys }, audit] = await Promise.all([get('v1/keys'), get('v1/audit')]);
-  draw(page, keys, audit);
+  const read = () => Promise.all([get('v1/keys'), get('v1/audit')]);
+  let lists;
+  let made;
+  // The secret is shown first, because it would be lost if the lists could not be read.
+  const after = async (answer) => {
+    made = answer;
+    drawLists(lists);
+    drawLists(await read());
+  };
+  const drawLists = (latest) => {
+    lists = latest;
+    draw(page, lists, made, after);
+  };
+  await follow(page, read, drawLists);
 }
 
 /** @param made the answer with a new secret */
-function draw(page, keys, audit, made) {
-  const after = async (answer) => draw(page, (await get('v1/keys')).keys, await get('v1/audit'), answer);
+function draw(page, [{ keys }, audit], made, after) {
   page.show(
     html`<h1 class="sr">Access keys</h1>
       ${made?.secret ? secretOf(made) : nothing}

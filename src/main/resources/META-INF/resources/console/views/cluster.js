@@ -1,7 +1,8 @@
-// What is wrong now, the last hour, and the ring with its members.
+// Whether all keys are served and what is wrong, then the members with the ring, and then the last hour.
 
 import { get } from '../api.js';
-import { adviceFor, verdictOf } from '../advice.js';
+import { adviceFor } from '../advice.js';
+import { availabilityOf, membersUp } from '../availability.js';
 import { coloursOf, swatch } from '../colours.js';
 import { bytes, count, milliseconds, number } from '../format.js';
 import { LastHour } from '../history/last-hour.js';
@@ -16,12 +17,12 @@ import { ring } from '../ring.js';
 const REFRESH_MILLIS = 2000;
 const UPKEEP_MILLIS = 15_000;
 const CHARTS = ['requestsPerSecond', 'errorsPerSecond', 'p99Millis', 'diskUsedPercent', 'cpuWaitPercent', 'memoryBytes'];
-/** With more members, each gets one line. */
+/** With more members, each gets one line, and those that are not up come first. */
 const MANY = 12;
 
 export function show(page) {
-  let owners = [];
-  let version;
+  let rings;
+  let versions;
   let status;
   let diagnosis;
   let pointed;
@@ -33,7 +34,7 @@ export function show(page) {
   };
   const draw = () =>
     status &&
-    page.show(view({ status, diagnosis, owners, hour, upkeep, keys }, pointed ?? page.query.get('node'), point));
+    page.show(view({ status, diagnosis, rings, hour, upkeep, keys }, pointed ?? page.query.get('node'), point));
   const hour = new LastHour(page, CHARTS, draw);
   page.every(UPKEEP_MILLIS, async () => {
     [upkeep, { keys }] = await Promise.all([get('v1/cluster/upkeep'), may('admin') ? get('v1/keys') : {}]);
@@ -41,7 +42,11 @@ export function show(page) {
   });
   page.every(REFRESH_MILLIS, async () => {
     const [now, first] = await Promise.all([get('v1/cluster/status'), status ? undefined : get('v1/cluster/ring')]);
-    if (now.ring.version !== version) ({ owners, version } = first ?? (await get('v1/cluster/ring')));
+    if (versionsOf(now.ring, now.change?.to) !== versions) {
+      const current = first ?? (await get('v1/cluster/ring'));
+      rings = [current.owners, ...(current.next ? [current.next.owners] : [])];
+      versions = versionsOf(current, current.next);
+    }
     status = now;
     draw();
     // A node that does not answer holds this up for two seconds.
@@ -50,52 +55,52 @@ export function show(page) {
   });
 }
 
-function view({ status, diagnosis, owners, hour, upkeep, keys }, chosen, point) {
+const versionsOf = (current, next) => `${current.version} ${next?.version}`;
+
+function view({ status, diagnosis, rings, hour, upkeep, keys }, chosen, point) {
   const colours = coloursOf(status.members);
-  const { partitions, version } = status.ring;
-  const replicas = Math.min(status.ring.replicas, status.ring.members.length);
+  const isDense = status.members.length > MANY;
+  const isUp = ({ liveness }) => liveness === 'up';
+  const members = isDense ? status.members.toSorted((one, other) => isUp(one) - isUp(other)) : status.members;
   return html`<h1 class="sr">Cluster</h1>
-    ${health(status, diagnosis?.findings)} ${tiles(hour.timeline, upkeep, keys)} ${hour.element} ${sites(status)}
+    ${health(status, rings, diagnosis?.findings)}
     <div class="cluster">
-      <figure class="panel">
-        ${ring(owners, colours, {
-          only: colours.has(chosen) ? chosen : undefined,
-          words: [`ring ${version}`, count(partitions, 'partition')],
-          label: `The ring: ${count(partitions, 'partition')}, each with ${count(replicas, 'replica')}`,
-        })}
-        <figcaption class="quiet">
-          Each key belongs to one partition. The partitions run clockwise from the top.
-          ${
-            replicas > 1
-              ? `The ${replicas} circles show the owners of their replicas, with the first owner outermost.`
-              : nothing
-          }
-          Hover over a node to highlight its partitions.
-        </figcaption>
-      </figure>
-      <div>
-        <section class="panel">
-          <table id="members" class=${status.members.length > MANY ? 'dense' : ''}>
-            <thead>
-              <tr>
-                <th>Node</th>
-                <th>State</th>
-                <th class="number less">Partitions</th>
-                <th class="number">Data</th>
-                <th class="number less">Disk free</th>
-                <th class="number">Requests</th>
-                <th class="number less">p99</th>
-                <th class="less">Version</th>
-              </tr>
-            </thead>
-            <tbody>
-              ${status.members.map((member) => row(member, status, hour.timeline, colours, chosen, point))}
-            </tbody>
-          </table>
-        </section>
-        ${links(status.members, diagnosis?.links)}
-      </div>
-    </div>`;
+      <section class="panel members" tabindex=${isDense ? 0 : nothing}>
+        <table id="members" class=${isDense ? 'dense' : ''}>
+          <thead>
+            <tr>
+              <th>Node</th>
+              <th>State</th>
+              <th class="number less">Partitions</th>
+              <th class="number">Data</th>
+              <th class="number less">Disk free</th>
+              <th class="number">Requests</th>
+              <th class="number less">p99</th>
+              <th class="less">Version</th>
+            </tr>
+          </thead>
+          <tbody>
+            ${members.map((member) => row(member, status, hour.timeline, colours, chosen, point))}
+          </tbody>
+        </table>
+      </section>
+      ${ringFigure(status.ring, rings[0], colours, chosen)}
+    </div>
+    ${sites(status)} ${tiles(hour.timeline, upkeep, keys)} ${hour.element} ${links(status.members, diagnosis?.links)}`;
+}
+
+function ringFigure({ partitions, version, replicas, members }, owners, colours, chosen) {
+  const copies = Math.min(replicas, members.length);
+  return html`<figure class="panel">
+    ${ring(owners, colours, {
+      only: colours.has(chosen) ? chosen : undefined,
+      words: [`ring ${version}`, count(partitions, 'partition')],
+      label: `The ring: ${count(partitions, 'partition')}, each with ${count(copies, 'replica')}`,
+    })}
+    <figcaption class="quiet">
+      The owners of each partition${copies > 1 ? ', the first one outermost' : ''}
+    </figcaption>
+  </figure>`;
 }
 
 function sites({ sites: all }) {
@@ -130,17 +135,20 @@ function site({ zone, members, up, owners, roundTripMillis, hints, lagMillis }) 
   </tr>`;
 }
 
-function health(status, findings) {
-  const { style, words } = verdictOf(findings);
-  const up = status.members.filter((member) => member.inRing && member.liveness === 'up').length;
-  const all = status.members.filter((member) => member.inRing).length;
-  return html`<section class="health ${style}" id="health" aria-label="Health">
+/** Red means that some keys are not served. A dead member that the others make up for is amber. */
+function health({ members, seenBy, standing }, rings, findings) {
+  const { headline, detail, areAllServed } = availabilityOf(members, rings, findings);
+  const needsAttention =
+    findings?.some(({ level }) => level !== 'info') || members.some((each) => each.inRing && each.liveness !== 'up');
+  const [style, words] = needsAttention ? ['warn', 'Needs attention'] : findings ? ['good', 'Healthy'] : ['quiet', 'Checking …'];
+  const isMember = members.some(({ id, inRing }) => id === seenBy && inRing);
+  return html`<section class="health ${areAllServed ? style : 'bad'}" id="health" aria-label="Health">
     <p class="summary">
-      <strong>${words}</strong>
-      ${up === all ? `${all === 1 ? 'The only member is' : `All ${all} members are`} up.` : `${up} of ${all} members are up.`}
-      ${status.standing}.
+      <strong class=${areAllServed ? 'good' : 'bad'}>${headline}</strong>
+      <span>${membersUp(members)} ${isMember ? nothing : `${standing}.`}</span>
+      ${areAllServed ? html`<span class="state ${style}">${words}</span>` : nothing}
     </p>
-    ${adviceFor(findings)}
+    ${detail ? html`<p>${detail}</p>` : nothing} ${adviceFor(findings)}
   </section>`;
 }
 
@@ -148,11 +156,11 @@ function row(member, { seenBy, ring }, timeline, colours, chosen, point) {
   const { id } = member;
   const load = nodes.get(id);
   const { report, now = {} } = load ?? {};
-  const [rate, p99] = ['requestsPerSecond', 'p99Millis'].map(
-    (measure) => timeline?.valueOf(id, measure) ?? now[measure],
+  const [rate, p99] = ['requestsPerSecond', 'p99Millis'].map((measure) =>
+    member.liveness === 'down' ? undefined : (timeline?.valueOf(id, measure) ?? now[measure]),
   );
   const weight = member.weight === 100 ? '' : `weight ${member.weight}`;
-  const about = [id === seenBy ? 'this node' : '', member.zone, weight, member.http];
+  const about = [id === seenBy ? 'this node' : '', member.zone === 'default' ? '' : member.zone, weight, member.http];
   return html`<tr
     id="member-${id}"
     class=${id === chosen ? 'chosen' : ''}
@@ -173,8 +181,8 @@ function row(member, { seenBy, ring }, timeline, colours, chosen, point) {
       ${number(member.partitions)}${member.partitionsAfter === member.partitions ? nothing : html` → ${number(member.partitionsAfter)}`}
     </td>
     <td class="number">${bytes(member.storedBytes)}</td>
-    <td class="number less">
-      ${report?.diskBytes ? html`${bytes(report.freeBytes)}<small>of ${bytes(report.diskBytes)}</small>` : '–'}
+    <td class="number less" title=${report?.diskBytes ? `of ${bytes(report.diskBytes)}` : nothing}>
+      ${report?.diskBytes ? bytes(report.freeBytes) : '–'}
     </td>
     <td class="number">${rate === undefined ? '–' : html`${number(rate)}/s`}</td>
     <td class="number less">${p99 ? milliseconds(p99) : '–'}</td>

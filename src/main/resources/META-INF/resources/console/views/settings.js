@@ -80,6 +80,6 @@ function differences(nodes, flag, value) {
   const others = nodes.flatMap(({ node, settings: all }) =>
     all.filter((each) => each.flag === flag && each.value !== value).map((each) => `${node}: ${each.value || '–'}`),
   );
-  const more = others.length > MAX_OTHERS ? ` and ${others.length - MAX_OTHERS} more` : '';
-  return html`<small>${others.slice(0, MAX_OTHERS).join(', ')}${more}</small>`;
+  const more = others.length > MAX_OTHERS ? [`and ${others.length - MAX_OTHERS} more`] : [];
+  return [...others.slice(0, MAX_OTHERS), ...more].map((line) => html`<small>${line}</small>`);
 }

@@ -12,15 +12,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the console's functions that convert values in Node.js. */
+/** Runs the console's functions that need no page in Node.js. */
 @Tag("slow")
 class ConsoleScriptsTest {
     private static final Path CONSOLE = Path.of("src/main/resources/META-INF/resources/console");
+    private static final List<String> FILES = List.of(
+            "availability.js",
+            "diff.js",
+            "format.js",
+            "json.js",
+            "merge.js",
+            "history/measures.js",
+            "history/timeline.js",
+            "tables/attributes.js");
     private static final String IMPORTS = """
             import { deepEqual, equal, throws } from 'node:assert/strict';
-            import { fromText, plain, toText, typeOf } from './attributes.js';
+            import { fromText, plain, toText, typeOf } from './tables/attributes.js';
+            import { availabilityOf, membersUp } from './availability.js';
             import { withLineEndsOf } from './diff.js';
             import { merged } from './merge.js';
+            import { fittingMinutes, timelineOf } from './history/timeline.js';
             const merge = (...texts) => merged(texts)?.replace(/\\n *|(?<=":) /g, '');
             """;
 
@@ -29,13 +40,45 @@ class ConsoleScriptsTest {
 
     private void assertPasses(String script) throws IOException, InterruptedException {
         Prerequisites.requirePrograms("node");
-        for (String file : List.of("diff.js", "json.js", "merge.js", "tables/attributes.js")) {
-            Files.copy(CONSOLE.resolve(file), directory.resolve(Path.of(file).getFileName()));
+        for (String file : FILES) {
+            Files.createDirectories(directory.resolve(file).getParent());
+            Files.copy(CONSOLE.resolve(file), directory.resolve(file));
         }
         Files.writeString(directory.resolve("package.json"), "{\"type\":\"module\"}");
         Files.writeString(directory.resolve("test.js"), IMPORTS + script);
         JavaScript.ProgramResult result = JavaScript.run(directory, List.of("node", "test.js"));
         assertThat(result.status()).as(result.printed()).isZero();
+    }
+
+    @Test
+    void keys_are_served_while_each_partition_has_a_majority_of_its_owners() throws Exception {
+        assertPasses("""
+                const ring = [['a', 'b', 'c'], ['c', 'd', 'e']];
+                const members = (down, full = '') => [...'abcde'].map((id) =>
+                  ({ id, inRing: true, liveness: down.includes(id) ? 'down' : 'up', writable: !full.includes(id) }));
+                const headline = (all, rings = [ring], findings) => availabilityOf(all, rings, findings).headline;
+                equal(headline(members('c')), 'All keys are served');
+                equal(headline(members('ae')), 'All keys are served');
+                equal(headline(members('ab')), 'Some keys lack a majority');
+                equal(headline(members('ae'), [ring, [['a', 'b', 'e'], ring[1]]]), 'Some keys lack a majority');
+                equal(headline(members('abc')), "Some keys can't be read");
+                equal(headline(members('abde')), 'Keys are not served');
+                equal(headline(members('a', 'b')), 'Some writes are refused');
+                equal(headline(members(''), [ring], [{ rule: 'data-lost' }]), 'Some data is lost');
+                equal(headline(members('bcde'), [[['a']]]), 'All keys are served');
+                equal(headline(members(''), [[]]), 'No keys are served yet');
+                equal(membersUp(members('ae')), '3 of 5 members are up; a and e are not.');
+                """);
+    }
+
+    @Test
+    void the_axis_spans_the_period_and_a_young_cluster_starts_with_a_short_one() throws Exception {
+        assertPasses("""
+                const aged = (seconds) => ({ nowSeconds: 10000, stepSeconds: 10, events: [], silentNodes: [],
+                  nodes: [{ node: 'a', times: [10000 - seconds], values: {} }, { node: 'b', times: [], values: {} }] });
+                equal(timelineOf(aged(60), 3600, () => []).from, 6400);
+                deepEqual([60, 400, 5000].map((age) => fittingMinutes(aged(age), [5, 15, 60])), [5, 15, 60]);
+                """);
     }
 
     @Test
