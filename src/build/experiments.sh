@@ -7,6 +7,7 @@
 #   ./gramme paper         repeats figures of the Dynamo paper, and writes docs/internals/paper.md
 #   ./gramme sick [--seconds S] [--rate N] [--rows healthy,frozen,...] [--before EXECUTABLE]
 #                          measures latency while one of six nodes is sick, and draws docs/figures/sick-node.svg
+#   ./gramme pictures      takes the pictures of the console in docs/images again, and saves every page in target/pictures
 #
 # shellcheck shell=bash disable=SC2154 # The launcher loads this file, and sets its variables.
 load jar
@@ -46,6 +47,8 @@ sick() {
   run_process_tests SickNodeMeasurement "-Dit.jvm=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -Xmn24m -XX:+AlwaysPreTouch" \
     ${settings[@]+"${settings[@]}"}
 }
+
+pictures() { run_process_tests ConsolePictures "$@"; }
 
 paper() { run_process_tests PaperPage "$@"; }
 

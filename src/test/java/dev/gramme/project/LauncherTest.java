@@ -171,7 +171,7 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"test", "native", "torture", "sick", "paper", "release"})
+    @ValueSource(strings = {"test", "native", "torture", "sick", "pictures", "paper", "release"})
     void commands_for_contributors_need_a_checkout(String command) throws Exception {
         Files.copy(Path.of("gramme"), temporary.resolve("gramme"));
 
@@ -182,7 +182,12 @@ class LauncherTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"paper, PaperPage", "sick --rate 5, SickNodeMeasurement", "torture --soak, Soak"})
+    @CsvSource({
+        "pictures, ConsolePictures",
+        "paper, PaperPage",
+        "sick --rate 5, SickNodeMeasurement",
+        "torture --soak, Soak"
+    })
     void an_experiment_runs_its_class(String command, String name) throws Exception {
         assertEquals(0, gramme(command.split(" ")).status);
 

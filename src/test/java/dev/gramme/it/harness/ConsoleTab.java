@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -49,7 +50,8 @@ public final class ConsoleTab implements AutoCloseable {
         ChromeOptions options = new ChromeOptions();
         // Selenium would download a browser and a driver if it did not get both paths.
         options.setBinary(CHROMIUM.toFile());
-        options.addArguments("--headless=new", "--window-size=1300,1000", "--disable-dev-shm-usage");
+        options.addArguments(
+                "--headless=new", "--window-size=1300,1000", "--disable-dev-shm-usage", "--hide-scrollbars");
         // The browser itself asks nobody either, such as for updates.
         options.addArguments("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
         if ("root".equals(System.getProperty("user.name"))) {
@@ -99,6 +101,19 @@ public final class ConsoleTab implements AutoCloseable {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", pixels, "height", 0, "deviceScaleFactor", 0, "mobile", false));
+    }
+
+    /** Returns a PNG of the page, from its top to the end of this element. */
+    public byte[] screenshot(String downTo) {
+        // The charts follow a new width in the next frame.
+        driver.executeAsyncScript("requestAnimationFrame(() => requestAnimationFrame(arguments[0]))");
+        Object clip = run(
+                "return {x: 0, y: 0, scale: 1, width: innerWidth, height:"
+                        + " Math.ceil(scrollY + document.querySelector(arguments[0]).getBoundingClientRect().bottom) + 10}",
+                downTo);
+        Map<String, Object> picture =
+                driver.executeCdpCommand("Page.captureScreenshot", Map.of("clip", clip, "captureBeyondViewport", true));
+        return Base64.getDecoder().decode((String) picture.get("data"));
     }
 
     public void reload() {
