@@ -77,13 +77,12 @@ class FreshClusterIT {
     /** The manual's first examples need a new cluster of three nodes too. */
     private static void runExamples(Path directory, TestCluster cluster) throws IOException, InterruptedException {
         DocumentedExamples examples = new DocumentedExamples(directory, cluster);
-        Files.createDirectory(directory.resolve("demo"));
-        assertThat(examples.run(Path.of("docs/start/quickstart.md"))).isEqualTo(11);
-        assertThat(examples.run(Path.of("docs/reference/http-api.md"))).isEqualTo(16);
-        assertThat(examples.run(Path.of("docs/develop/documents.md"))).isEqualTo(10);
-        assertThat(examples.run(Path.of("docs/develop/strong-buckets.md"))).isEqualTo(7);
-        assertThat(examples.run(Path.of("docs/develop/records.md"))).isEqualTo(6);
-        assertThat(examples.run(Path.of("docs/develop/indexes.md"))).isEqualTo(9);
-        assertThat(examples.run(Path.of("docs/reference/cli.md"))).isEqualTo(2);
+        assertThat(examples.runTwice(Path.of("docs/start/quickstart.md"))).isEqualTo(17);
+        assertThat(examples.runTwice(Path.of("docs/reference/http-api.md"))).isEqualTo(17);
+        assertThat(examples.runTwice(Path.of("docs/develop/documents.md"))).isEqualTo(11);
+        assertThat(examples.runTwice(Path.of("docs/develop/strong-buckets.md"))).isEqualTo(8);
+        assertThat(examples.runTwice(Path.of("docs/develop/records.md"))).isEqualTo(6);
+        assertThat(examples.runTwice(Path.of("docs/develop/indexes.md"))).isEqualTo(9);
+        assertThat(examples.runTwice(Path.of("docs/reference/cli.md"))).isEqualTo(2);
     }
 }

@@ -56,7 +56,9 @@ class QuickstartIT {
             stop(demo, 5);
 
             demo = startDemo(demoCommand(QUICKSTART));
-            assertThat(examples.run(QUICKSTART)).isEqualTo(11);
+            assertThat(examples.run(QUICKSTART)).isEqualTo(17);
+            assertThat(Program.run(directory, "status", "-u", url(PORTS)).err())
+                    .contains("export GRAMME_URL=" + url(1) + "," + url(2) + "," + url(3));
             addNode(examples);
             stop(demo, 4);
             Shell.run("rm", "-r", directory.resolve("demo").toString());

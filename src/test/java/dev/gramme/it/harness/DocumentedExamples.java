@@ -78,6 +78,12 @@ public final class DocumentedExamples {
         return count;
     }
 
+    /** Runs a page twice, as a reader does who repeats it on the same cluster. Returns the number of its examples. */
+    public int runTwice(Path page) throws IOException, InterruptedException {
+        run(page);
+        return run(page);
+    }
+
     /** Returns a command with the variables that the earlier examples exported, for a shell of the caller's own. */
     public String script(String commands) {
         return variables + atThisCluster(commands);
