@@ -112,7 +112,7 @@ class EndpointTest {
     @Test
     void only_a_browser_is_led_from_the_root_to_the_console() throws Exception {
         HttpResponse<String> browser = rootFor("text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8");
-        // What Java's HttpURLConnection accepts by default.
+        // Java's HttpURLConnection sends this by default.
         HttpResponse<String> library = rootFor("text/html, image/gif, image/jpeg, */*; q=0.2");
 
         assertThat(browser.statusCode()).isEqualTo(302);
