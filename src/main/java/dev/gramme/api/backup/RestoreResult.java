@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param accessKeys absent without {@code --access-keys}
  * @param partitions the lost partitions, if only these were restored
  * @param damagedBackups the other backups in which a check of the whole location has found damage
+ * @param missingBuckets the buckets that were not restored, because they could not become strong
+ * @param missingStreams the restored buckets whose change streams could not begin
  */
 @RegisterForReflection
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -28,10 +30,39 @@ public record RestoreResult(
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Lost> lost,
         @Nullable RestoredKeys accessKeys,
         @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> partitions,
-        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> damagedBackups) {
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> damagedBackups,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> missingBuckets,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> missingStreams) {
     public RestoreResult withDamagedBackups(List<String> names) {
         return new RestoreResult(
-                backup, records, bytes, cluster, duringTransactions, kept, lost, accessKeys, partitions, names);
+                backup,
+                records,
+                bytes,
+                cluster,
+                duringTransactions,
+                kept,
+                lost,
+                accessKeys,
+                partitions,
+                names,
+                missingBuckets,
+                missingStreams);
+    }
+
+    public RestoreResult withMissing(List<String> buckets, List<String> streams) {
+        return new RestoreResult(
+                backup,
+                records,
+                bytes,
+                cluster,
+                duringTransactions,
+                kept,
+                lost,
+                accessKeys,
+                partitions,
+                damagedBackups,
+                buckets,
+                streams);
     }
 
     /**

@@ -187,7 +187,16 @@ public final class RestoreCommand extends ClientCommand {
             }
             boolean lacksKeys = outcome.result().accessKeys() instanceof RestoredKeys keys
                     && !keys.conflicting().isEmpty();
-            return lacksData || lacksKeys ? ExitStatus.FAILED : ExitStatus.OK;
+            List<String> missing = outcome.result().missingBuckets();
+            if (!missing.isEmpty()) {
+                System.err.println(
+                        "gramme: these strong buckets are not restored: " + Printable.of(String.join(", ", missing))
+                                + ". Keep clients away from them, because only an empty bucket can become strong. Run the same"
+                                + " command again when at most one member is down or evicted");
+            }
+            boolean lacksBuckets =
+                    !missing.isEmpty() || !outcome.result().missingStreams().isEmpty();
+            return lacksData || lacksKeys || lacksBuckets ? ExitStatus.FAILED : ExitStatus.OK;
         } catch (RestoreRun.FailedException e) {
             System.err.println("gramme: " + e.getMessage());
             return ExitStatus.FAILED;
@@ -247,6 +256,9 @@ public final class RestoreCommand extends ClientCommand {
         String part = choice.scope().part();
         if (!result.partitions().isEmpty()) {
             return (part.isEmpty() ? "" : part + " in ") + "the lost partitions " + result.partitions();
+        }
+        if (!result.missingBuckets().isEmpty()) {
+            return "all but " + Units.count(result.missingBuckets().size(), "strong bucket");
         }
         return part.isEmpty() ? Units.count(result.records() - lostRecords(result.lost()), "record") : part;
     }

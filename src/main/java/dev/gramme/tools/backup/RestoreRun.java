@@ -3,8 +3,6 @@ package dev.gramme.tools.backup;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.RestoreResult;
 import dev.gramme.api.backup.RestoredKeys;
-import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.text.Printable;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.PartitionChoice;
@@ -17,8 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Compare the backup's buckets and tables with the cluster's ({@link RestorePlan}), and stop if they conflict.
  *   <li>Stop if the backup could bring back values whose tombstones the cluster has purged since, or restore only
  *       the lost partitions ({@link AgeCheck}).
- *   <li>Set the properties of the buckets, and send the states that an interrupted run has not sent yet.
+ *   <li>Prepare the buckets ({@link BucketSetup}), and send the states that an interrupted run has not sent yet.
  *   <li>Wait until every running owner has the states ({@link RestoreMembers}).
  *   <li>Compare the owners' Merkle leaves with the backup's ({@link OwnerLeaves}). Read the states back where they
  *       differ, and report the keys that have kept another value ({@link KeptKeys}).
@@ -75,6 +72,7 @@ public final class RestoreRun {
     private final ProgressLine line;
     private final RestoreTarget target;
     private final RestorePlan plan;
+    private final BucketSetup buckets;
     /** Whether one bucket or table is restored under a new name ({@code --as}). */
     private final boolean isCopy;
     /** Whether the states return to the cluster that they came from, and not as a copy. */
@@ -98,6 +96,7 @@ public final class RestoreRun {
         this.line = line;
         this.target = RestoreTarget.of(restClient);
         this.plan = scope.plan(contents, target, settings.returnDeleted());
+        this.buckets = new BucketSetup(target, plan, settings.giveUp());
         this.isCopy = scope.newName() != null;
         this.isInPlace = !isCopy && target.isSourceOf(manifest);
     }
@@ -115,30 +114,34 @@ public final class RestoreRun {
             throw new FailedException(
                     scope.newName() + " exists already, so nothing was restored. Give --as a new name");
         }
-        RestoreProgress progress = new Resumption(restClient, backup, plan).loadProgress(target, scope);
+        Resumption resumption = new Resumption(restClient, backup, plan);
+        RestoreProgress progress = resumption.loadProgress(target, scope);
         // Also null if this is the first restore, which the call then records.
         Instant firstRestore = isInPlace ? null : firstRestore(mark);
         AgeCheck age = new AgeCheck(settings, manifest, target, plan, isInPlace, firstRestore);
-        Supplier<ParallelRestore> writes = () -> new ParallelRestore(
+        Function<RestoreProgress, ParallelRestore> writes = sent -> new ParallelRestore(
                 backup,
                 target,
                 plan,
-                progress,
+                sent,
                 kept,
                 settings.giveUp(),
                 file -> new RestoreOptions(age.fence(file), !isInPlace, /* isCheck= */ false));
-        PartitionChoice choice = age.choosePartitions(writes.get().outdated(), progress.files() > 0);
+        PartitionChoice choice = age.choosePartitions(writes.apply(progress).outdated(), progress.files() > 0);
         boolean leavesOutAccessKeys = accessKeys == null
                 && !isInPlace
                 && scope.part().isEmpty()
                 && manifest.content().accessKeys() != null;
         RestoreWarnings.of(backup, plan, target, leavesOutAccessKeys)
                 .forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
-        for (BucketProperties change : plan.changes()) {
-            target.set(change, isCopy || contents.declares(change.bucket()), settings.giveUp());
+        buckets.setProperties(
+                bucket -> isCopy || contents.declares(bucket), scope.part().isEmpty());
+        if (!buckets.missingBuckets().isEmpty()) {
+            // A later run that has these buckets must not skip the files that this one sends without them.
+            progress = resumption.loadProgress(target, scope);
         }
         do {
-            write(writes.get().limitTo(choice), progress);
+            write(writes.apply(progress).limitTo(choice), progress);
         } while (!target.members().awaitHints(settings.giveUp(), line));
         if (readBack(choice, age) instanceof String failure) {
             throw new FailedException(failure);
@@ -150,7 +153,7 @@ public final class RestoreRun {
             throws IOException, InterruptedException {
         List<Integer> onlyLost = choice instanceof PartitionChoice.OnlyLost lost ? lost.partitions() : List.of();
         RestoredKeys restoredKeys = accessKeys == null ? null : target.restoreAccessKeys(accessKeys, settings.giveUp());
-        startStreams();
+        buckets.startStreams(isInPlace);
         target.members().warnOfDead();
         if (!isInPlace
                 && manifest.content().clusterId() != null
@@ -161,18 +164,20 @@ public final class RestoreRun {
         RestoreResult.Kept keptKeys = kept.finish();
         return new Outcome(
                 result(
-                        backup,
-                        contents,
-                        target.cluster(),
-                        target.receivers().reportKeptKeys() ? keptKeys : null,
-                        restoredKeys,
-                        onlyLost),
+                                backup,
+                                contents,
+                                target.cluster(),
+                                target.receivers().reportKeptKeys() ? keptKeys : null,
+                                restoredKeys,
+                                onlyLost)
+                        .withMissing(buckets.missingBuckets(), buckets.missingStreams()),
                 keptKeys);
     }
 
     private boolean hasRestoredAll(@Nullable RestoredKeys keys) {
         return scope.part().isEmpty()
                 && scope.skipped().isEmpty()
+                && buckets.missingBuckets().isEmpty()
                 && manifest.isWhole()
                 && backup.losses().stream().allMatch(lost -> lost.records() == 0)
                 && (keys == null
@@ -205,24 +210,6 @@ public final class RestoreRun {
                 : target.firstRestoreOf(manifest.cluster()).find();
         Instant byId = mark.findOrRecord();
         return byName == null || (byId != null && byId.isBefore(byName)) ? byId : byName;
-    }
-
-    /** Streams start after the data is back, so that their readers do not take it for new writes. */
-    private void startStreams() throws InterruptedException {
-        for (Map.Entry<String, ChangeStream> each : plan.streams().entrySet()) {
-            String bucket = each.getKey();
-            ChangeStream stream = each.getValue();
-            if (isInPlace && target.buckets().containsKey(bucket)) {
-                // Somebody has probably ended it since the backup.
-                System.err.println("gramme: warning: the change stream of bucket " + bucket
-                        + " stays off. To start it, run 'gramme bucket set " + bucket + " --changes " + stream.kind()
-                        + " --shards " + stream.shards() + "'");
-            } else {
-                target.startStream(bucket, stream, settings.giveUp());
-                System.err.println("gramme: bucket " + bucket
-                        + " has a new change stream. Old positions get 410, so its readers must copy the bucket again");
-            }
-        }
     }
 
     /** Returns the name of the {@link FirstRestoreMark}. Each copy of a bucket or table has a mark of its own. */
@@ -272,6 +259,7 @@ public final class RestoreRun {
             line.end("reading back: " + reads.progress());
         }
         RestorePlan planNow = scope.plan(contents, RestoreTarget.of(restClient), settings.returnDeleted());
+        buckets.missingBuckets().forEach(planNow::leaveOut);
         if (failure == null && !planNow.detours().equals(plan.detours())) {
             failure = "a table was deleted or created during the restore";
         }
@@ -301,7 +289,9 @@ public final class RestoreRun {
                 backup.losses(),
                 accessKeys,
                 onlyLost,
-                /* damagedBackups= */ List.of());
+                /* damagedBackups= */ List.of(),
+                /* missingBuckets= */ List.of(),
+                /* missingStreams= */ List.of());
     }
 
     private String describeDifferences() {

@@ -19,6 +19,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.tools.rest.BucketProbe;
+import dev.gramme.tools.rest.ErrorStatusException;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.ProblemText;
 import dev.gramme.tools.rest.RestClient;
@@ -52,8 +53,20 @@ import org.jspecify.annotations.Nullable;
 public final class RestoreTarget implements RestorePlan.Target {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** @param error empty if the request has succeeded */
-    record Answer(Bytes body, String error) {
+    private static final int UNAVAILABLE = 503;
+
+    /** The cluster can't change a bucket now, usually because members are absent. */
+    static final class UnavailableException extends RestClient.RequestFailedException {
+        UnavailableException(String message) {
+            super(message, false);
+        }
+    }
+
+    /**
+     * @param error empty if the request has succeeded
+     * @param isUnavailable whether the error is a 503
+     */
+    record Answer(Bytes body, String error, boolean isUnavailable) {
         /** For a page that was read back. */
         List<KeptKey> keptKeys() throws IOException {
             return Objects.requireNonNullElse(
@@ -240,17 +253,13 @@ public final class RestoreTarget implements RestorePlan.Target {
     }
 
     private void change(String bucket, BucketChange change, Duration giveUp) throws InterruptedException {
-        String error = sendWithRetries(
-                        receivers().all(),
-                        "PUT",
-                        RestPaths.bucketPath(bucket),
-                        "application/json",
-                        Json.write(change),
-                        giveUp)
-                .error();
-        if (!error.isEmpty()) {
-            throw new RestClient.RequestFailedException(
-                    "can't set the properties of bucket " + bucket + ": " + error, false);
+        Answer answer = sendWithRetries(
+                receivers().all(), "PUT", RestPaths.bucketPath(bucket), "application/json", Json.write(change), giveUp);
+        if (!answer.error().isEmpty()) {
+            String message = "can't set the properties of bucket " + bucket + ": " + answer.error();
+            throw answer.isUnavailable()
+                    ? new UnavailableException(message)
+                    : new RestClient.RequestFailedException(message, false);
         }
     }
 
@@ -297,13 +306,16 @@ public final class RestoreTarget implements RestorePlan.Target {
                     Retries.within(giveUp),
                     r -> r.header("Content-Type", type).method(method, HttpRequest.BodyPublishers.ofByteArray(body)));
             return answer.statusCode() == 200
-                    ? new Answer(Bytes.of(answer.body()), "")
-                    : new Answer(Bytes.EMPTY, ProblemText.describe(answer));
+                    ? new Answer(Bytes.of(answer.body()), "", false)
+                    : new Answer(Bytes.EMPTY, ProblemText.describe(answer), false);
         } catch (RestClient.RequestFailedException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException();
             }
-            return new Answer(Bytes.EMPTY, String.valueOf(e.getMessage()));
+            return new Answer(
+                    Bytes.EMPTY,
+                    String.valueOf(e.getMessage()),
+                    e instanceof ErrorStatusException refusal && refusal.status() == UNAVAILABLE);
         }
     }
 }

@@ -180,6 +180,13 @@ public final class RestorePlan {
         }
     }
 
+    /** Restores nothing of a bucket after all, as if it had been skipped. */
+    public void leaveOut(String bucket) {
+        findings.leaveOut(bucket);
+        findings.strong.remove(bucket);
+        findings.streams.remove(bucket);
+    }
+
     /** The properties to set before any state is sent. */
     public List<BucketProperties> changes() {
         return List.copyOf(findings.changes);
