@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -93,6 +94,14 @@ public final class MemoryRing {
         List<RingMember> others = new ArrayList<>(first.members().values());
         others.removeIf(member -> member.id().equals(self));
         topology = Topologies.settled(Claim.first(first.partitions(), first.replicas(), others));
+        storedBytes = 0;
+    }
+
+    synchronized void evict(String node) {
+        NodeId evicted = new NodeId(node);
+        List<RingMember> others = new ArrayList<>(first.members().values());
+        others.removeIf(member -> member.id().equals(evicted));
+        topology = Topologies.settled(Claim.change(first, others).withEviction(Eviction.of(evicted, first)));
         storedBytes = 0;
     }
 

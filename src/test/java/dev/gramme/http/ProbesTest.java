@@ -55,6 +55,18 @@ class ProbesTest {
     }
 
     @Test
+    void an_evicted_member_that_is_down_fails_only_the_cluster_group() {
+        node.ring().evict("n4");
+        probe("group/cluster").statusCode(200).body(field("checks[0].data.evictedDown", equalTo("")));
+
+        node.liveness("n4", Liveness.DOWN);
+        probe("group/cluster").statusCode(503).body(field("checks[0].data.evictedDown", equalTo("n4")));
+        for (String other : new String[] {"live", "started", "ready"}) {
+            probe(other).statusCode(200);
+        }
+    }
+
+    @Test
     void a_running_node_stays_ready_when_all_others_die() {
         probe("ready").statusCode(200);
         for (String peer : new String[] {"n2", "n3", "n4"}) {

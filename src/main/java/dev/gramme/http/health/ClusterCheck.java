@@ -2,6 +2,8 @@ package dev.gramme.http.health;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.message.MemberDescriptor;
@@ -21,7 +23,8 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
  * every partition are live, and this node has no unavailable file and no incomplete partition. A ring with fewer
  * members than N can pass, unless it has too few for the default W.
  *
- * <p>A member that announced a restart counts as down too, because its partitions do have one owner less. The check
+ * <p>An evicted member that is down fails the check under {@code evictedDown}, because it may hold the only copy of a
+ * write. A member that announced a restart counts as down too, because its partitions do have one owner less. The check
  * also lists it under {@code restarting}, so that an alarm can wait for it. This node fails the check while it starts
  * (is not {@code recovered}) or is about to stop ({@code draining}), and while its clock is wrong.
  */
@@ -56,6 +59,8 @@ public final class ClusterCheck implements HealthCheck {
         int incomplete = antiEntropy.partitionsIncomplete();
         boolean isDataLost = !antiEntropy.lostPartitions().isEmpty();
         Optional<String> clock = node.clockProblem();
+        String evictedDown =
+                view.topology().evicted() instanceof NodeId evicted && isDown(evicted) ? evicted.name() : "";
         long hints = node.hints().values().stream().mapToLong(Long::longValue).sum();
         return HealthCheckResponse.named("cluster")
                 .withData("seenBy", node.id().name())
@@ -67,6 +72,7 @@ public final class ClusterCheck implements HealthCheck {
                 .withData("clock", clock.orElse(""))
                 .withData("suspects", QuorumAvailability.names(quorums.suspects()))
                 .withData("down", QuorumAvailability.names(quorums.down()))
+                .withData("evictedDown", evictedDown)
                 .withData("restarting", restarting(quorums, state.draining()))
                 .withData("readOnly", QuorumAvailability.names(quorums.readOnly()))
                 .withData("rolledBack", node.rollback().orElse(""))
@@ -83,6 +89,7 @@ public final class ClusterCheck implements HealthCheck {
                         && clock.isEmpty()
                         && foreign.isEmpty()
                         && quorums.down().isEmpty()
+                        && evictedDown.isEmpty()
                         && quorums.readOnly().isEmpty()
                         && files.isEmpty()
                         && quorums.belowN() == 0
@@ -90,6 +97,11 @@ public final class ClusterCheck implements HealthCheck {
                         && !isDataLost
                         && incomplete == 0)
                 .build();
+    }
+
+    private boolean isDown(NodeId id) {
+        return ringAdmin.cluster().members().stream()
+                .noneMatch(member -> member.id().equals(id) && member.liveness() != Liveness.State.DOWN);
     }
 
     /**
