@@ -18,6 +18,7 @@ import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.tombstone.TombstonePurge;
+import dev.gramme.runtime.follow.AttemptFile;
 import dev.gramme.runtime.log.ClusterLog;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.DataLoops;
@@ -288,6 +289,11 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     @Override
     public void saveMarks(ControlEffect.SaveMarks write) {
         afterWrites(() -> notifyControl(persistedMarks.save(write)));
+    }
+
+    @Override
+    public void saveAttempt(ControlEffect.SaveAttempt write) {
+        afterWrites(() -> AttemptFile.save(storage, write.attempt()));
     }
 
     @Override

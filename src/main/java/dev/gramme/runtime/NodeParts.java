@@ -18,6 +18,7 @@ import dev.gramme.protocol.dataplane.background.BackgroundController;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.LocalProbes;
 import dev.gramme.runtime.doctor.NodeFacts;
+import dev.gramme.runtime.follow.AttemptFile;
 import dev.gramme.runtime.follow.FollowLoop;
 import dev.gramme.runtime.follow.PodObserver;
 import dev.gramme.runtime.graal.NativePatches;
@@ -139,6 +140,7 @@ final class NodeParts {
             controlPlane.follow(FollowTimings.DEFAULT, settings.followedReplicas());
         }
         controlPlane.evict(EvictionTimings.of(settings.evictAfter()));
+        AttemptFile.load(storage).ifPresent(controlPlane::resume);
         control = new ControlLoop(controlPlane, environment);
         storage.suspendActor();
         loops = dataLoops();

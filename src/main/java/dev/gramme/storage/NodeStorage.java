@@ -208,6 +208,11 @@ public final class NodeStorage implements AutoCloseable {
         return engine.stores.states().bytes();
     }
 
+    /** The same for one partition. */
+    public long storedBytes(int partition) {
+        return engine.stores.states().bytes(partition);
+    }
+
     /**
      * Calls {@code listener}, on any thread, when {@link StorageStatus#writable}, {@link StorageStatus#logFailure} or
      * {@link StorageStatus#damage} has changed. It must not wait.
@@ -284,6 +289,16 @@ public final class NodeStorage implements AutoCloseable {
     /** Returns what {@link #saveBucketChanges} saved last, as {@link #loadBuckets} does. */
     public byte @Nullable [] loadBucketChanges(int number) {
         return engine.metadataFiles.loadEither("buckets-" + number);
+    }
+
+    /** Saves this node's last automatic ring change, as {@link #saveBuckets} saves the buckets' properties. */
+    public void saveAutomaticChange(byte[] blob) {
+        engine.metadataFiles.save("automatic-change", blob);
+    }
+
+    /** Returns what {@link #saveAutomaticChange} saved last, as {@link #loadBuckets} does. */
+    public byte @Nullable [] loadAutomaticChange() {
+        return engine.metadataFiles.load("automatic-change", () -> {});
     }
 
     /** Saves the marks by which rollbacks are detected, as {@link #saveBuckets} saves the buckets' properties. */

@@ -31,7 +31,7 @@ public final class Growth {
 
     public static RingPlan plan(MemoryRing before) {
         StagedChange join = new StagedChange(JOINING, 1, 1, StagedChange.Kind.JOIN, 0, null);
-        RingPlan.Share share = new RingPlan.Share(JOINING, "zn5", 100, 0, 9, 9, 9_000);
+        RingPlan.Share share = new RingPlan.Share(JOINING, "zn5", 100, 0, 9, 9, 9_000, 1_000);
         return new RingPlan(
                 "abc",
                 before.first(),

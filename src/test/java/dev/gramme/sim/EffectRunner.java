@@ -92,6 +92,7 @@ final class EffectRunner {
                                 error -> process.post(new ControlEvent.TopologyPersisted(keep.sequence(), error)));
             }
             case ControlEffect.SaveMarks write -> saveMarks(write);
+            case ControlEffect.SaveAttempt write -> node.disk().saveAttempt(write.attempt());
             case ControlEffect.SettleActor settle -> node.dots().settle(settle.fate());
             case ControlEffect.Administered done -> requests.answer(done);
             case ControlEffect.Followed followed ->

@@ -146,6 +146,7 @@ public final class NodeProcess {
         Tampering tampering = cluster.tampering();
         tampering.started(node);
         this.control = cluster.controlPlane(node, bootId);
+        node.disk().attempt().ifPresent(control::resume);
         node.clock().correctBy(machine -> tampering.time(machine, control.time().at(machine)));
         ClusterView view = control.view();
         Arrays.fill(topologies, view.topology());

@@ -53,6 +53,7 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.faults.OlderVersions;
+import dev.gramme.sim.faults.SmallDisks;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.History;
@@ -130,6 +131,7 @@ public final class SimCluster {
     private final @Nullable SimStatefulSet statefulSet;
     private final LocalWritesStayReadable localWrites = new LocalWritesStayReadable(this);
     private final SitesWaitForNoOther siteLatency = new SitesWaitForNoOther(this);
+    private final SmallDisks smallDisks = new SmallDisks(this);
     private long lastNodeFaultNanos;
     private long lastDisturbedNanos;
     private boolean hasStrongBucket;
@@ -372,6 +374,10 @@ public final class SimCluster {
         return localWrites;
     }
 
+    public SmallDisks smallDisks() {
+        return smallDisks;
+    }
+
     public SitesWaitForNoOther siteLatency() {
         return siteLatency;
     }
@@ -592,6 +598,7 @@ public final class SimCluster {
                 reachableQuorums,
                 strongMajorities,
                 localWrites,
+                smallDisks.checker(),
                 siteLatency);
     }
 

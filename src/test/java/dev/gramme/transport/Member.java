@@ -162,6 +162,7 @@ final class Member implements AutoCloseable {
                 happens(new ControlEvent.LoopCaughtUp(
                         0, published.view().topology().epoch()));
             case ControlEffect.SaveMarks ignored -> {}
+            case ControlEffect.SaveAttempt ignored -> {}
             case ControlEffect.SettleActor ignored -> {}
             case ControlEffect.Followed ignored -> {}
             case ControlEffect.ChangeRing change -> throw new AssertionError(change);

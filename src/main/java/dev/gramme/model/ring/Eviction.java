@@ -2,6 +2,8 @@ package dev.gramme.model.ring;
 
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -20,6 +22,19 @@ public record Eviction(RingMember member, BitSet partitions, boolean isAutomatic
         BitSet partitions = new BitSet();
         IntStream.range(0, ring.partitions()).filter(p -> ring.owns(member, p)).forEach(partitions::set);
         return new Eviction(Objects.requireNonNull(ring.members().get(member)), partitions, /* isAutomatic= */ false);
+    }
+
+    /** Whether {@code next} follows {@code ring} by an automatic eviction, or by nothing but a rejoin. */
+    public static boolean isAutomaticStep(Ring ring, Ring next) {
+        if (next.version() != ring.version() + 1) {
+            return false;
+        }
+        if (!(ring.eviction() instanceof Eviction ended)) {
+            return next.eviction() instanceof Eviction begun && begun.isAutomatic();
+        }
+        SortedMap<NodeId, RingMember> rejoined = new TreeMap<>(ring.members());
+        rejoined.put(ended.member().id(), ended.member());
+        return next.members().equals(rejoined) && next.replicas() == ring.replicas();
     }
 
     public Eviction automatic() {

@@ -36,6 +36,12 @@ public record RebuildStatus(NodeId self, int owned, int left, SortedSet<NodeId> 
             if (isAwaited.test(partition) && ring.owns(self, partition)) {
                 left++;
                 missingSources.addAll(topology.remainingOwners(partition, self));
+                if (topology.evictsOwnerOf(partition)
+                        && topology.evicted() instanceof NodeId evicted
+                        && !evicted.equals(self)) {
+                    // Nobody has given up its writes, so the rebuild waits for it too.
+                    missingSources.add(evicted);
+                }
             }
         }
         missingSources.removeIf(view::mayAnswer);

@@ -216,6 +216,9 @@ public final class Formats {
     /** Rings with an evicted member, and the polls before an automatic eviction or rejoin. */
     public static final int EVICTIONS = 18;
 
+    /** The polls for the nodes' free space and the sizes of their partitions. */
+    public static final int STORAGE_REPORTS = 19;
+
     /** The error on which a node stops. */
     public static final int LAST_WORDS = 17;
 

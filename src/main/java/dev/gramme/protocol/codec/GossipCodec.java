@@ -3,12 +3,14 @@ package dev.gramme.protocol.codec;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Provenance;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -205,6 +207,32 @@ public final class GossipCodec {
                 in.int64("a round"),
                 FieldCodec.readConstant(in, "consent", Message.EvictionAnswer.Consent.values()),
                 in.int64("free bytes"));
+    }
+
+    static void writeStoragePoll(ByteWriter out, Message.StoragePoll m) {
+        Message.StorageReport report = m.sender();
+        out.int64(m.askedNanos()).flag(m.isAnswer()).int64(report.freeBytes());
+        out.list(report.partitionBytes(), out::varint);
+        out.bytes(Bytes.of(report.incomplete().toByteArray()));
+    }
+
+    static Message.StoragePoll readStoragePoll(ByteReader in) {
+        return new Message.StoragePoll(
+                in.int64("time of the question"),
+                in.flag("an answer"),
+                new Message.StorageReport(
+                        in.int64("free bytes"),
+                        in.list("sizes of partitions", 1, () -> in.varint("size of a partition")),
+                        readPartitions(in)));
+    }
+
+    private static BitSet readPartitions(ByteReader in) {
+        Bytes bits = in.bytes("incomplete partitions");
+        BitSet partitions = BitSet.valueOf(bits.array());
+        if (partitions.toByteArray().length != bits.size()) {
+            throw in.malformed("a set of partitions that ends with an empty byte");
+        }
+        return partitions;
     }
 
     private static void writeProvenance(ByteWriter out, Provenance m) {

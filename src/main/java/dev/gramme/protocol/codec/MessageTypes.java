@@ -155,6 +155,10 @@ final class MessageTypes {
                 .codec(GossipCodec::writeEvictionQuestion, GossipCodec::readEvictionQuestion),
         row(126, Message.EvictionAnswer.class, Formats.EVICTIONS, MEMBERS)
                 .codec(GossipCodec::writeEvictionAnswer, GossipCodec::readEvictionAnswer),
+        row(137, Message.StoragePoll.class, Formats.STORAGE_REPORTS, MEMBERS)
+                .codec(GossipCodec::writeStoragePoll, GossipCodec::readStoragePoll)
+                .withSize(m -> SMALL_BYTES
+                        + Integer.BYTES * m.sender().partitionBytes().size()),
         row(64, Message.ClockRequest.class, Formats.CLOCKS, MEMBERS)
                 .codec(ClockCodec::writeRequest, ClockCodec::readRequest),
         row(65, Message.ClockReply.class, Formats.CLOCKS, MEMBERS).codec(ClockCodec::writeReply, ClockCodec::readReply),

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
+import dev.gramme.protocol.controlplane.automatic.LastAttempt;
 import dev.gramme.protocol.controlplane.follow.FollowDecision;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
@@ -105,8 +106,11 @@ public sealed interface ControlEffect extends Effect {
      */
     record Followed(FollowDecision decision) implements ControlEffect {}
 
-    /** Send this command about an eviction back as {@link ControlEvent.Administer}, as if an operator had given it. */
+    /** Send this command back as {@link ControlEvent.Administer}, as if an operator had given it. */
     record ChangeRing(ClusterCommand command) implements ControlEffect {}
+
+    /** Write this to the disk, for the next start. Nothing waits for the write. */
+    record SaveAttempt(LastAttempt attempt) implements ControlEffect {}
 
     /** This node must stop, because it can't be part of the cluster. */
     record Stop(String reason) implements ControlEffect {}

@@ -80,12 +80,16 @@ public sealed interface ControlEvent extends Event {
     record StoredBytesChanged(long bytes) implements ControlEvent {}
 
     /**
-     * The state of this node's storage, on which evictions depend. Reported once a second.
+     * The state of this node's storage, on which ring changes depend. Reported once a second.
      *
-     * @param isComplete whether none of its partitions may have lost data
      * @param isEmpty whether it has nothing left to hand off
      */
-    record StorageObserved(boolean isComplete, boolean isEmpty, long freeBytes) implements ControlEvent {}
+    record StorageObserved(boolean isEmpty, Message.StorageReport report) implements ControlEvent {
+        /** Whether none of its partitions may have lost data. */
+        public boolean isComplete() {
+            return report.incomplete().isEmpty();
+        }
+    }
 
     /** The commit log has fsynced more records since this was last reported. */
     record LogAdvanced() implements ControlEvent {}

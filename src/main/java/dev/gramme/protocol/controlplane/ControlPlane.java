@@ -19,6 +19,8 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterJoin;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.KeyAgreement;
+import dev.gramme.protocol.controlplane.automatic.ChangeSupervisor;
+import dev.gramme.protocol.controlplane.automatic.LastAttempt;
 import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
 import dev.gramme.protocol.controlplane.eviction.Evictor;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
@@ -75,6 +77,7 @@ public final class ControlPlane {
     private final LocalMemberDescriptor self;
     private final ClusterJoin clusterJoin;
     private final SizeFollowing sizeFollowing;
+    private final ChangeSupervisor supervisor;
     private final ClockWatch clocks;
     private final SortedMap<NodeId, String> persistedBridges;
     private final ViewPublisher publisher;
@@ -110,6 +113,7 @@ public final class ControlPlane {
         this.self = new LocalMemberDescriptor(settings);
         this.clusterJoin = new ClusterJoin(settings.self(), ring);
         this.sizeFollowing = new SizeFollowing(settings, ring);
+        this.supervisor = new ChangeSupervisor(settings.self(), ring);
         this.evictor = new Evictor(settings.self(), settings.bootId(), EvictionTimings.of(Duration.ZERO));
         this.clocks = new ClockWatch(
                 settings.self(),
@@ -133,6 +137,11 @@ public final class ControlPlane {
     /** Turns automatic evictions on, if the timings say so. Call it before the first event. */
     public void evict(EvictionTimings timings) {
         evictor = new Evictor(settings.self(), settings.bootId(), timings);
+    }
+
+    /** Takes up the last automatic change of an earlier run. Call it before the first event. */
+    public void resume(LastAttempt attempt) {
+        supervisor.supervise(attempt);
     }
 
     /**
@@ -168,9 +177,15 @@ public final class ControlPlane {
             }
             case ControlEvent.Received(NodeId from, Message.Clock clock) ->
                 clocks.receive(from, clock, machine, messages::send);
-            case ControlEvent.StorageObserved own -> evictor.observed(own, messages.cluster(), now.nanos(), effects);
+            case ControlEvent.StorageObserved own -> {
+                KnownCluster cluster = messages.cluster();
+                supervisor.observed(own.report(), cluster, now.nanos(), effects);
+                evictor.observed(own, cluster, supervisor.storage(now.nanos()), now.nanos(), effects);
+            }
+            case ControlEvent.Received(NodeId from, Message.StoragePoll poll) ->
+                supervisor.received(from, poll, now.nanos(), effects);
             case ControlEvent.Received(NodeId from, Message.EvictionPoll poll) ->
-                evictor.received(from, poll, messages.cluster(), now.nanos(), effects);
+                evictor.received(from, poll, messages.cluster(), supervisor.storage(now.nanos()), now.nanos(), effects);
             case ControlEvent.PodObserved pod ->
                 effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
             case ControlEvent.Received(NodeId from, Message.PodPoll poll) ->
@@ -212,6 +227,8 @@ public final class ControlPlane {
                 self.stored(stored);
                 ring.handle(stored, now);
             }
+            case ControlEvent.Administer asked
+            when needsSurvey(asked.command()) -> supervisor.surveyFor(asked, messages.cluster(), now.nanos(), effects);
             case ControlEvent.Administer asked -> administer(asked, messages, now, effects);
             case ControlEvent.TopologyPersisted persisted -> ring.handle(persisted, now);
             case ControlEvent.LoopCaughtUp caughtUp -> ring.handle(caughtUp, now);
@@ -220,6 +237,8 @@ public final class ControlPlane {
             case ControlEvent.TransferRefused refused -> ring.handle(refused, now);
             case ControlEvent.SeedsResolved seeds -> messages.discovery().seeds(seeds.addresses(), now.nanos());
         }
+        supervisor.surveyed(messages::cluster, now.nanos()).forEach(asked -> administer(asked, messages, now, effects));
+        supervisor.advance(messages::cluster, now.nanos(), effects);
         compareClocks(messages, machine);
         publishChanges(messages, now, effects);
         return effects;
@@ -265,8 +284,8 @@ public final class ControlPlane {
         ControlMessageHandler messages = messages(now);
 
         KnownCluster cluster = messages.cluster();
-        RingStatus status =
-                ring.status(cluster.records(), cluster.liveness(), now).withEviction(evictor.status(cluster));
+        RingStatus status = ring.status(cluster.records(), cluster.liveness(), now)
+                .withEviction(evictor.status(cluster, supervisor.storage(now.nanos())));
         return messages.members(status.topology())
                 .snapshot(
                         messages.memberWarnings(),
@@ -306,6 +325,10 @@ public final class ControlPlane {
         return messages.members(ring.topology()).livenessOfAll();
     }
 
+    private static boolean needsSurvey(ClusterCommand command) {
+        return command instanceof ClusterCommand.Survey || command instanceof ClusterCommand.Follow;
+    }
+
     private void administer(
             ControlEvent.Administer asked, ControlMessageHandler messages, Now now, List<ControlEffect> effects) {
         // A node that already knows the ring need not look for a cluster. For it, "join" just stages its own join.
@@ -316,7 +339,11 @@ public final class ControlPlane {
         } else {
             SortedMap<NodeId, MemberDescriptor> records =
                     new TreeMap<>(messages.swim().records());
-            ClusterCommandOutcome answer = ring.administer(command, records, liveness(messages));
+            ClusterCommandOutcome answer =
+                    ring.administer(command, records, liveness(messages), supervisor.storage(now.nanos()));
+            if (command instanceof ClusterCommand.Follow && answer.plan() != null) {
+                supervisor.proposed(effects);
+            }
             evictor.administered(command, answer);
             effects.add(new ControlEffect.Administered(asked.request(), answer));
         }

@@ -2,6 +2,7 @@ package dev.gramme.protocol.controlplane;
 
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterIdentity;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.admin.ClaimRequest;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.KnownStorage;
 import dev.gramme.protocol.controlplane.admin.RingOperations;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.RingAdoption;
@@ -28,6 +30,7 @@ import dev.gramme.protocol.controlplane.transition.TransitionRules;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -80,6 +83,9 @@ public final class RingAgreement {
     private Topology topology;
     /** The highest competing proposal that this node could not switch to. Each {@link #advance} tries it again. */
     private @Nullable Proposal rival;
+
+    /** The latest change that this node has proposed without an operator; null if there is none. */
+    private Proposal.@Nullable Id automatic;
 
     /** The metrics since the last call of {@link #effects}. {@link #hasLostItsRing} reads them too. */
     private final List<ControlEffect> observed = new ArrayList<>();
@@ -290,16 +296,46 @@ public final class RingAgreement {
     }
 
     private void settle(Ring ring) {
+        Topology before = transition.topology();
         transition.settle(ring);
-        ringSettled();
+        ringSettled(before);
     }
 
-    private void ringSettled() {
+    private void ringSettled(Topology before) {
+        Ring ring = transition.settled();
+        List<StagedChange> kept = isAutomatic(before, ring) ? staged.carriedOverTo(ring) : List.of();
         count(MetricEvent.RING_SETTLED);
-        identity = identity.withRing(transition.settled());
+        identity = identity.withRing(ring);
+        automatic = null;
+        transition.holdBack(null);
         rival = null;
         operations.transitionChanged();
-        ringBootstrap.settled(transition.settled());
+        ringBootstrap.settled(ring);
+        staged.merge(kept);
+    }
+
+    /**
+     * Whether the next ring came about without an operator. Every member can tell that of an eviction or a rejoin. Only
+     * the proposer knows it of a step of automatic scaling, and the others get the staged changes from it by gossip.
+     */
+    private boolean isAutomatic(Topology before, Ring next) {
+        return Eviction.isAutomaticStep(before.settled(), next)
+                || (before.proposal() instanceof Proposal proposal
+                        && proposal.id().equals(automatic)
+                        && Objects.equals(next, proposal.target()));
+    }
+
+    /** Notes that this node has made a proposal without an operator. It can't be locked before {@link #allowLock}. */
+    public void markAutomatic(long base, Proposal.Id proposal) {
+        if (base == transition.settled().version()) {
+            automatic = proposal;
+            transition.holdBack(proposal);
+        }
+    }
+
+    public void allowLock() {
+        transition.holdBack(null);
+        advance();
     }
 
     /**
@@ -333,10 +369,10 @@ public final class RingAgreement {
         if (waiting != null) {
             offer(waiting);
         }
-        Ring before = transition.settled();
+        Topology before = transition.topology();
         transition.advance(progressOf(records));
-        if (!transition.settled().equals(before)) {
-            ringSettled();
+        if (!transition.settled().equals(before.settled())) {
+            ringSettled(before);
         }
         publishIfDurable();
     }
@@ -382,9 +418,12 @@ public final class RingAgreement {
 
     /** Carries out any command but {@link ClusterCommand.Join}. */
     public ClusterCommandOutcome administer(
-            ClusterCommand command, SortedMap<NodeId, MemberDescriptor> known, SortedMap<NodeId, Liveness> liveness) {
+            ClusterCommand command,
+            SortedMap<NodeId, MemberDescriptor> known,
+            SortedMap<NodeId, Liveness> liveness,
+            KnownStorage storage) {
         ClusterCommandOutcome answer =
-                operations.clusterAdmin(rival, known, liveness).administer(command, this::offer);
+                operations.clusterAdmin(rival, known, liveness, storage).administer(command, this::offer);
         advance();
         return answer;
     }
@@ -395,7 +434,9 @@ public final class RingAgreement {
     @Nullable
     ClaimRequest claimRequest(
             ClusterCommand command, SortedMap<NodeId, MemberDescriptor> known, SortedMap<NodeId, Liveness> liveness) {
-        return operations.clusterAdmin(rival, known, liveness).claimRequest(command);
+        return operations
+                .clusterAdmin(rival, known, liveness, KnownStorage.NONE)
+                .claimRequest(command);
     }
 
     void cacheClaim(ClaimRequest claimRequest, Ring answer) {

@@ -384,6 +384,7 @@ public final class Swim {
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
+            case Message.StoragePoll ignored -> {}
             case Message.EvictionPoll ignored -> {}
             case Message.LastWords ignored -> {}
         }
@@ -406,6 +407,7 @@ public final class Swim {
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
+            case Message.StoragePoll ignored -> {}
             case Message.EvictionPoll ignored -> {}
             case Message.LastWords ignored -> {}
         }

@@ -13,6 +13,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -126,6 +127,26 @@ public sealed interface Message
             TOO_EARLY,
             INCOMPLETE,
             NOT_EMPTY
+        }
+    }
+
+    /**
+     * Asks a node about its storage, for the plan or the supervision of a ring change, or answers that question.
+     *
+     * @param askedNanos by the monotonic clock of the node that asks. The answer repeats it
+     */
+    record StoragePoll(long askedNanos, boolean isAnswer, StorageReport sender) implements Control {}
+
+    /**
+     * @param freeBytes as the file system reports them
+     * @param partitionBytes the size of each partition at this node; empty if it is not known
+     * @param incomplete the partitions that it owns and may have lost data of; must not be modified
+     */
+    record StorageReport(long freeBytes, List<Long> partitionBytes, BitSet incomplete) {
+        public static final StorageReport UNKNOWN = new StorageReport(Long.MAX_VALUE, List.of(), new BitSet());
+
+        public StorageReport {
+            partitionBytes = List.copyOf(partitionBytes);
         }
     }
 

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * A change of the ring that an operator has requested and not yet committed. It is gossiped, so that it can be planned
  * and committed at any node. Of two changes for the same node, the one with the higher number wins, or if the numbers
  * are equal, the one whose {@link Kind} is declared later. A change lapses when the cluster has moved on from the ring
- * {@code base}.
+ * {@code base} by an operator's commit.
  *
  * @param node the node that joins, leaves or changes; {@link #CLUSTER} for a change of N
  * @param number higher than any that the staging node had seen
@@ -41,6 +41,10 @@ public record StagedChange(
 
     public StagedChange withNumber(long other) {
         return new StagedChange(node, other, base, kind, weight, successor, zone, replicas);
+    }
+
+    public StagedChange withBase(long other) {
+        return new StagedChange(node, number, other, kind, weight, successor, zone, replicas);
     }
 
     /** The order of the constants is part of the wire format. */

@@ -6,10 +6,11 @@ import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.loops.ControlLoop;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
-/** Carries out the ring changes by which the control plane evicts a member or lets it rejoin, and records them. */
+/** Carries out and records the evictions, rejoins and withdrawals on which the control plane decides. */
 public final class AutomaticEvictions {
     private static final Logger LOG = Logger.getLogger("gramme");
 
@@ -28,13 +29,21 @@ public final class AutomaticEvictions {
             if (outcome.plan() instanceof RingPlan plan) {
                 record(plan.id(), FollowLoop.describe(plan.changes().getFirst()));
                 plan.warnings().forEach(warning -> LOG.warnf("plan %s: %s", plan.id(), warning));
-            } else if (outcome.refusal().isEmpty()) {
-                record(
-                        "",
-                        (before.settled().eviction() == null ? "withdraw evict " : "withdraw join ")
-                                + before.evicted());
+            } else if (command instanceof ClusterCommand.Withdraw withdraw
+                    && outcome.refusal().isEmpty()) {
+                record("", "withdraw " + describe(before));
+                LOG.warnf(
+                        "the change to ring %d is withdrawn, because %s",
+                        before.latest().version(), withdraw.reason());
             }
         });
+    }
+
+    private static String describe(Topology changing) {
+        if (Objects.equals(changing.settled().evicted(), changing.latest().evicted())) {
+            return "ring " + changing.latest().version();
+        }
+        return (changing.settled().eviction() == null ? "evict " : "join ") + changing.evicted();
     }
 
     private void record(String plan, String change) {

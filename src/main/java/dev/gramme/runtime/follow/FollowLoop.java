@@ -108,7 +108,7 @@ public final class FollowLoop implements AutoCloseable {
             case RingStep.Create ignored -> blockedBy(Optional.empty());
             case RingStep.Blocked blocked -> blockedBy(Objection.of(blocked.reason()));
             case RingStep.Commit commit -> commit(commit.command(), audit);
-            case RingStep.Withdraw withdraw -> withdraw(withdraw.joining(), audit);
+            case RingStep.Withdraw withdraw -> withdraw(withdraw.command(), audit);
         }
     }
 
@@ -128,12 +128,10 @@ public final class FollowLoop implements AutoCloseable {
                 + (change.kind() == StagedChange.Kind.REPLICAS ? change.replicas() : change.node());
     }
 
-    private void withdraw(List<NodeId> joining, Consumer<FollowedChange> audit) {
+    private void withdraw(ClusterCommand.Withdraw command, Consumer<FollowedChange> audit) {
         List<String> changes =
-                joining.stream().map(pod -> "withdraw join " + pod).toList();
-        administer(
-                new ClusterCommand.Cancel(),
-                outcome -> audit.accept(new FollowedChange("--follow " + source, "", changes)));
+                command.unstaged().stream().map(pod -> "withdraw join " + pod).toList();
+        administer(command, outcome -> audit.accept(new FollowedChange("--follow " + source, "", changes)));
     }
 
     private void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> ifAccepted) {

@@ -2,10 +2,12 @@ package dev.gramme.runtime.follow;
 
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.follow.PodObservation;
 import dev.gramme.protocol.controlplane.follow.PodSet;
 import dev.gramme.protocol.controlplane.follow.WantedSize;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.loops.DataLoops;
@@ -14,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import org.jboss.logging.Logger;
 
@@ -55,9 +58,17 @@ public final class PodObserver {
         return new PodObservation(size, isTerminating, isComplete, isEmpty(), freeBytes());
     }
 
-    /** Returns the facts on which evictions depend, without waiting for the disk. */
+    /** Returns the facts on which ring changes depend, without waiting for the disk. */
     public ControlEvent.StorageObserved observeStorage(long freeBytes) {
-        return new ControlEvent.StorageObserved(antiEntropy.partitionsIncomplete() == 0, isEmpty(), freeBytes);
+        Ring settled = ring.view().topology().settled();
+        List<Long> sizes = new ArrayList<>(settled.partitions());
+        BitSet incomplete = new BitSet();
+        for (int partition = 0; partition < settled.partitions(); partition++) {
+            sizes.add(storage.storedBytes(partition));
+            incomplete.set(
+                    partition, storage.incompletePartitions().isIncomplete(partition) && settled.owns(self, partition));
+        }
+        return new ControlEvent.StorageObserved(isEmpty(), new Message.StorageReport(freeBytes, sizes, incomplete));
     }
 
     /** Whether nothing is left to hand off: no keys, no hints, and no writes that a change stream still lacks. */

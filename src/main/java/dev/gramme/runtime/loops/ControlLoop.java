@@ -146,7 +146,13 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
 
     @Override
     public Uni<ClusterCommandOutcome> administer(ClusterCommand command) {
-        return LoopRequest.ask(done -> administer(command, done));
+        return LoopRequest.ask(done -> {
+            if (command instanceof ClusterCommand.Plan) {
+                administer(new ClusterCommand.Survey(), surveyed -> administer(command, done));
+            } else {
+                administer(command, done);
+            }
+        });
     }
 
     /**
@@ -353,6 +359,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             case ControlEffect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
             case ControlEffect.PersistTopology keep -> environment.persistTopology(keep);
             case ControlEffect.SaveMarks write -> environment.saveMarks(write);
+            case ControlEffect.SaveAttempt write -> environment.saveAttempt(write);
             case ControlEffect.SettleActor settle -> environment.settleActor(settle.fate());
             case ControlEffect.BucketSet set -> answer(set.request(), set);
             case ControlEffect.Administered administered -> {

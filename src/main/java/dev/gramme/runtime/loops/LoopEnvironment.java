@@ -76,6 +76,9 @@ public interface LoopEnvironment {
     /** Writes on another thread. {@link ControlEvent.MarksSaved} follows. */
     void saveMarks(ControlEffect.SaveMarks write);
 
+    /** Writes on another thread. */
+    void saveAttempt(ControlEffect.SaveAttempt write);
+
     /** See {@link ControlEffect.SettleActor}. */
     void settleActor(ActorFate fate);
 

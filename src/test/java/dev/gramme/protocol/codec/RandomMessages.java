@@ -79,6 +79,7 @@ import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.protocol.message.WitnessRequest;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -262,7 +263,15 @@ final class RandomMessages {
                         text(),
                         random.nextBoolean());
             case 62 ->
-                switch (random.nextInt(3)) {
+                switch (random.nextInt(4)) {
+                    case 3 ->
+                        new Message.StoragePoll(
+                                number(),
+                                random.nextBoolean(),
+                                new Message.StorageReport(
+                                        number(),
+                                        List.of((long) count(), 0L, 1L << 40),
+                                        BitSet.valueOf(new long[] {number()})));
                     case 0 -> new Message.EvictionQuestion(number(), count(), new NodeId("n3"), text());
                     case 1 ->
                         new Message.EvictionAnswer(

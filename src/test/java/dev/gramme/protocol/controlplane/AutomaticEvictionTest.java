@@ -4,11 +4,11 @@ import static dev.gramme.protocol.controlplane.ControlCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Message.EvictionAnswer.Consent;
+import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.StagedChange.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ class AutomaticEvictionTest extends EvictionFixture {
         assertWaits(Stage.AWAY, "remove --force n1");
         assertRingFilesHaveFormat(5);
 
-        storage.put(node(1), new StorageObserved(true, /* isEmpty= */ false, HEALTHY.freeBytes()));
+        storage.put(node(1), NOT_EMPTY);
         cluster.restart(1);
         run(LONG_SECONDS);
         assertWaits(Stage.RETURNED, "n1 is handing off");
@@ -63,7 +63,7 @@ class AutomaticEvictionTest extends EvictionFixture {
 
     @Test
     void every_member_must_be_complete() {
-        storage.put(node(3), new StorageObserved(/* isComplete= */ false, false, HEALTHY.freeBytes()));
+        storage.put(node(3), REBUILDING);
         kill(4);
         assertWaits(Stage.DUE, "n3 is rebuilding");
     }
@@ -98,7 +98,7 @@ class AutomaticEvictionTest extends EvictionFixture {
     @Test
     void the_receivers_need_room() {
         cluster.running().forEach(process -> process.handle(new ControlEvent.StoredBytesChanged(10L << 30)));
-        storage.put(node(3), new StorageObserved(true, false, 1L << 30));
+        storage.put(node(3), withFree(1L << 30));
         kill(4);
         run(5);
         assertWaits(Stage.DUE, "n3 would receive");
@@ -156,6 +156,59 @@ class AutomaticEvictionTest extends EvictionFixture {
         assertThat(topology().target()).isNull();
         run(4);
         assertWaits(Stage.COPYING, "copying");
+    }
+
+    @Test
+    void an_eviction_is_withdrawn_while_another_member_stays_down() {
+        transfers = false;
+        kill(4);
+        kill(3);
+        assertThat(topology().target()).isNull();
+        assertWaits(Stage.DUE, "is down, and all other members are needed");
+
+        cluster.restart(3);
+        setPeriod(3, PERIOD_SECONDS);
+        run(LONG_SECONDS);
+        assertWaits(Stage.COPYING, "copying");
+    }
+
+    @Test
+    void an_eviction_is_withdrawn_while_a_source_needs_the_evicted_member_to_rebuild() {
+        transfers = false;
+        kill(4);
+        storage.put(node(5), REBUILDING);
+        run(LONG_SECONDS);
+        assertThat(topology().target()).isNull();
+        assertWaits(Stage.DUE, "n5 is rebuilding");
+    }
+
+    @Test
+    void staged_changes_outlast_an_eviction_and_a_rejoin_unless_they_are_cancelled() {
+        stage(Kind.LEAVE, 2);
+        ask(new ClusterCommand.Cancel());
+        stage(Kind.WEIGHT, 3);
+        stage(Kind.WEIGHT, 4);
+        kill(4);
+        assertThat(topology().settled().evicted()).isEqualTo(node(4));
+        cluster.restart(4);
+        run(LONG_SECONDS);
+        assertThat(topology().settled().version()).isEqualTo(3);
+
+        assertThat(commit().changes()).extracting(StagedChange::node).containsExactly(node(3), node(4));
+        assertThat(cluster.at(2).snapshot().ring().staged()).isEmpty();
+    }
+
+    @Test
+    void a_staged_change_outlasts_a_withdrawal() {
+        transfers = false;
+        stage(Kind.WEIGHT, 3);
+        kill(4);
+        cluster.restart(4);
+        run(4);
+        assertThat(topology().target()).isNull();
+        assertThat(cluster.at(2).snapshot().ring().staged())
+                .extracting(StagedChange::node)
+                .containsExactly(node(3));
     }
 
     @Test

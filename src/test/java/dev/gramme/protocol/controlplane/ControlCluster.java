@@ -11,6 +11,7 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
+import dev.gramme.protocol.controlplane.automatic.LastAttempt;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.membership.Timings;
@@ -101,6 +102,9 @@ public final class ControlCluster {
                     stored,
                     kept == null ? SavedMarks.NONE : marksOnDisk.getOrDefault(id, SavedMarks.NONE),
                     kept);
+            if (kept != null && attemptsOnDisk.get(id) instanceof byte[] file) {
+                plane.resume(LastAttempt.decode(file));
+            }
         }
 
         public Liveness.State sees(String other) {
@@ -149,6 +153,7 @@ public final class ControlCluster {
     private final SortedMap<String, Process> byAddress = new TreeMap<>();
     private final List<Process> processes = new ArrayList<>();
     public final SortedMap<NodeId, SavedMarks> marksOnDisk = new TreeMap<>();
+    private final SortedMap<NodeId, byte[]> attemptsOnDisk = new TreeMap<>();
     /** The addresses in the list of members that the next processes get. */
     final SortedMap<NodeId, String> listed = new TreeMap<>();
 
@@ -342,6 +347,8 @@ public final class ControlCluster {
                 marksOnDisk.put(process.id, write.marks());
                 deliver(process, new ControlEvent.MarksSaved(write.witness() != null || write.isWiped(), true));
             }
+            case ControlEffect.SaveAttempt write ->
+                attemptsOnDisk.put(process.id, write.attempt().encode());
             case ControlEffect.SettleActor ignored -> {}
             case ControlEffect.Followed followed -> throw new AssertionError("these nodes follow no size");
             case ControlEffect.ChangeRing change -> deliver(process, new ControlEvent.Administer(0, change.command()));

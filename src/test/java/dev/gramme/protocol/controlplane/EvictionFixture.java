@@ -15,8 +15,11 @@ import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
+import dev.gramme.protocol.message.Message.StorageReport;
 import dev.gramme.protocol.message.StagedChange.Kind;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -24,7 +27,10 @@ import java.util.stream.IntStream;
 
 /** Control planes whose storage and transfers the test plays. */
 abstract class EvictionFixture {
-    static final StorageObserved HEALTHY = new StorageObserved(true, true, 1L << 40);
+    static final StorageObserved HEALTHY = withFree(1L << 40);
+    static final StorageObserved NOT_EMPTY = new StorageObserved(/* isEmpty= */ false, HEALTHY.report());
+    static final StorageObserved REBUILDING = new StorageObserved(
+            /* isEmpty= */ false, new StorageReport(1L << 40, List.of(), BitSet.valueOf(new long[] {0xffff_ffffL})));
     static final int PERIOD_SECONDS = 6;
 
     /** Enough to notice a failure, to wait for the period, and to change the ring. */
@@ -33,6 +39,10 @@ abstract class EvictionFixture {
     final Map<NodeId, StorageObserved> storage = new TreeMap<>();
     ControlCluster cluster = new ControlCluster(0, 1);
     boolean transfers = true;
+
+    static StorageObserved withFree(long bytes) {
+        return new StorageObserved(/* isEmpty= */ true, new StorageReport(bytes, List.of(), new BitSet()));
+    }
 
     /** @param zones one letter for each member */
     void start(String zones, int periodSeconds) {

@@ -12,6 +12,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.backup.sources.BackupSources;
 import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.protocol.catalogue.AbsentMembers;
@@ -160,6 +161,23 @@ class ManualEvictionTest extends EvictionFixture {
         assertThat(stage(Kind.EVICT, 4)).contains("only one member");
         stage(Kind.REMOVE, 4);
         assertThat(commit().excluded()).containsExactly(node(4));
+    }
+
+    @Test
+    void the_plan_and_every_members_status_name_a_rebuild_that_the_copying_waits_for() {
+        transfers = false;
+        storage.put(node(3), REBUILDING);
+        stage(Kind.EVICT, 5);
+        run(1);
+        cluster.at(2).handle(new ControlEvent.Administer(1, new ClusterCommand.Survey()));
+        run(1);
+        String cause = "n3 is rebuilding partitions of which n5 may hold the last copy";
+        assertThat(commit().warnings()).anyMatch(line -> line.contains(cause));
+        run(LONG_SECONDS);
+        assertWaits(Stage.COPYING, cause);
+        assertThat(RebuildStatus.of(node(3), cluster.at(3).plane.view(), partition -> true)
+                        .missingSources())
+                .containsExactly(node(5));
     }
 
     @Test

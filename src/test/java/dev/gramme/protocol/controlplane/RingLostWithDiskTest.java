@@ -14,6 +14,7 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.KnownStorage;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.membership.Timings;
@@ -188,8 +189,8 @@ class RingLostWithDiskTest {
         wiped.merge(new RingSnapshot(three, proposal(three, 4), List.of()), 0, N2);
         persist(wiped, topologyToPersist(wiped));
         for (ClusterCommand command : List.of(new ClusterCommand.Plan(), new ClusterCommand.Cancel())) {
-            String refusal =
-                    wiped.administer(command, new TreeMap<>(), new TreeMap<>()).refusal();
+            String refusal = wiped.administer(command, new TreeMap<>(), new TreeMap<>(), KnownStorage.NONE)
+                    .refusal();
             assertTrue(refusal.contains("ask another member"), refusal);
         }
     }
@@ -255,7 +256,8 @@ class RingLostWithDiskTest {
         wiped.merge(new RingSnapshot(three, proposal(three, 4), List.of()), 0, N2);
         byte[] disk = PersistedTopologyCodec.encode(topologyToPersist(wiped).topology());
         RingAgreement again = agreement(alone, PersistedTopologyCodec.decode(disk));
-        String refusal = again.administer(new ClusterCommand.Cancel(), new TreeMap<>(), new TreeMap<>())
+        String refusal = again.administer(
+                        new ClusterCommand.Cancel(), new TreeMap<>(), new TreeMap<>(), KnownStorage.NONE)
                 .refusal();
         assertTrue(refusal.contains("ask another member"), refusal);
     }
@@ -268,16 +270,23 @@ class RingLostWithDiskTest {
         persist(wiped, topologyToPersist(wiped));
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>(Map.of(N1, Liveness.UP, N2, Liveness.DOWN));
 
-        String cancelled = wiped.administer(new ClusterCommand.Cancel(), records(1), liveness)
+        String cancelled = wiped.administer(new ClusterCommand.Cancel(), records(1), liveness, KnownStorage.NONE)
                 .refusal();
         assertTrue(cancelled.contains("can't be cancelled any more"), cancelled);
         ClusterCommand remove = new ClusterCommand.Stage(StagedChange.Kind.REMOVE, N2, 0, null);
-        assertEquals("", wiped.administer(remove, records(1), liveness).refusal());
-        ClusterCommandOutcome plan = wiped.administer(new ClusterCommand.Plan(), records(1), liveness);
+        assertEquals(
+                "",
+                wiped.administer(remove, records(1), liveness, KnownStorage.NONE)
+                        .refusal());
+        ClusterCommandOutcome plan =
+                wiped.administer(new ClusterCommand.Plan(), records(1), liveness, KnownStorage.NONE);
         assertEquals("", plan.refusal());
         ClusterCommand commit =
                 new ClusterCommand.Commit(Objects.requireNonNull(plan.plan()).id());
-        assertEquals("", wiped.administer(commit, records(1), liveness).refusal());
+        assertEquals(
+                "",
+                wiped.administer(commit, records(1), liveness, KnownStorage.NONE)
+                        .refusal());
         persist(wiped, topologyToPersist(wiped));
         assertEquals(
                 Set.of(N2), Objects.requireNonNull(wiped.topology().proposal()).excluded());

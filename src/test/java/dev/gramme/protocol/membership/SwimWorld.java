@@ -119,6 +119,7 @@ final class SwimWorld {
                 case Message.Clock m -> throw new AssertionError(m);
                 case Message.PodPoll m -> throw new AssertionError(m);
                 case Message.EvictionPoll m -> throw new AssertionError(m);
+                case Message.StoragePoll m -> throw new AssertionError(m);
                 case Message.LastWords m -> throw new AssertionError(m);
                 case Message.Refusal m -> throw new AssertionError(m);
             };

@@ -3,6 +3,7 @@ package dev.gramme.sim.disk;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.automatic.LastAttempt;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.sim.engine.Randomness;
@@ -15,6 +16,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -46,6 +48,7 @@ public final class SimDisk {
     private DiskContents snapshot = new DiskContents();
     private SavedMarks marks = SavedMarks.NONE;
     private SavedMarks snapshotMarks = SavedMarks.NONE;
+    private Optional<LastAttempt> attempt = Optional.empty();
     private long fsyncs;
     private final QuickEvents quickEvents = new QuickEvents();
     private final CorruptStates corruptStates = new CorruptStates();
@@ -406,6 +409,7 @@ public final class SimDisk {
     /** Replaces the disk by an empty one. */
     public void wipe() {
         marks = SavedMarks.NONE;
+        attempt = Optional.empty();
         durable = new DiskContents();
         corruptStates.clear();
         incompletePartitions = new SimIncompletePartitions();
@@ -451,6 +455,15 @@ public final class SimDisk {
             marks = full ? marks : next;
             done.accept(!full);
         });
+    }
+
+    public Optional<LastAttempt> attempt() {
+        return attempt;
+    }
+
+    /** The write is lost if the disk is full, or the process ends within a millisecond. */
+    public void saveAttempt(LastAttempt next) {
+        inThisRun(Timeline.MILLI, () -> attempt = full ? attempt : Optional.of(next));
     }
 
     /** Returns an action that gives a disk what is durable here now. */

@@ -59,7 +59,7 @@ final class EvictionMutants {
                 return new ControlEvent.StoredBytesChanged(0);
             }
             return event instanceof ControlEvent.StorageObserved own
-                    ? new ControlEvent.StorageObserved(own.isComplete(), /* isEmpty= */ true, own.freeBytes())
+                    ? new ControlEvent.StorageObserved(/* isEmpty= */ true, own.report())
                     : event;
         }
     }

@@ -21,6 +21,7 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.network.NetworkPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -64,12 +65,14 @@ public final class Evictions {
             DiskContents disk = node.disk().visible();
             int partitions = disk.partitionsWithStates().size();
             boolean isEmpty = partitions == 0 && disk.hintCount() == 0 && process.changesLagMillis() == 0;
-            boolean isComplete = IntStream.range(0, cluster.partitions())
+            BitSet incomplete = new BitSet();
+            IntStream.range(0, cluster.partitions())
                     .filter(partition -> process.topology().settled().owns(node.id(), partition))
-                    .noneMatch(node.disk().incompletePartitions()::isIncomplete);
+                    .filter(node.disk().incompletePartitions()::isIncomplete)
+                    .forEach(incomplete::set);
             process.post(new ControlEvent.StoredBytesChanged(partitions));
             process.post(new ControlEvent.StorageObserved(
-                    isComplete, isEmpty, node.disk().isKnownFull() ? 0 : 1L << 40));
+                    isEmpty, cluster.smallDisks().report(node, incomplete)));
         }
         cluster.timeline().after(Timeline.SECOND, () -> node.run(process, () -> observe(node, process)));
     }
@@ -81,6 +84,9 @@ public final class Evictions {
 
     /** Other faults let few evictions complete, so in most runs they begin only during or after the first one. */
     void begin() {
+        if (cluster.scenario().has(Fault.EVICT_AUTOMATICALLY)) {
+            cluster.smallDisks().begin(dice.fork("small disks"), healed);
+        }
         later(dice.between(200, 1_000), this::takeAway);
         Predicate<Topology> headStart =
                 dice.pick(List.of(topology -> true, Topology::transferring, IS_EVICTED, IS_EVICTED));

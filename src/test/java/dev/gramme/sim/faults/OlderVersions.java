@@ -109,6 +109,10 @@ public final class OlderVersions {
             return new Message.DiskMarks(
                     m.bootId(), m.receiverBootId(), DiskMark.NONE, DiskMark.NONE, false, m.isAnswer());
         }
+        if (message instanceof Message.StoragePoll m && newest < Formats.STORAGE_REPORTS) {
+            // In production, the member's record tells that it sends no reports.
+            return new Message.StoragePoll(m.askedNanos(), m.isAnswer(), Message.StorageReport.UNKNOWN);
+        }
         Message understood =
                 FormatDowngrade.of(newest < Formats.CATALOGUES ? withOlderBuckets(message) : message, newest);
         return MessageCodec.formatOf(understood) > newest ? null : understood;

@@ -10,6 +10,7 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
+import dev.gramme.sim.checks.AutomaticChangesDoNoHarm;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
 import dev.gramme.sim.checks.CachedStatesAreCurrent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
@@ -228,6 +229,10 @@ enum Mutant {
             "commits on both halves of four nodes", WritesStayReadable.class, RingChangeMutants.ForgetsHintOwners::new),
     KEEPS_FORMER_PARTITIONS("nodes leave", ClusterConverges.class, RingChangeMutants.KeepsFormerPartitions::new),
     KEEPS_ACTOR_AFTER_DROP("weights change", RingChangesFollowRules.class, RingChangeMutants.KeepsActorAfterDrop::new),
+    PLANS_WITH_AVERAGE_SIZES(
+            "tombstone purges despite evictions",
+            AutomaticChangesDoNoHarm.class,
+            RingChangeMutants.PlansWithAverageSizes::new),
     PURGES_WITHOUT_EVICTED_MEMBER(
             "tombstone purges despite evictions",
             AcknowledgedWritesSurvive.class,

@@ -28,6 +28,7 @@ class MutantsTest {
             Map.entry(Mutant.TAKES_LATE_WRITES_FOR_FRESH, 2L),
             Map.entry(Mutant.PURGES_WITHOUT_EVICTED_MEMBER, 2L),
             Map.entry(Mutant.READS_ALL_OWNERS_BUT_THE_EVICTED, 2L),
+            Map.entry(Mutant.PLANS_WITH_AVERAGE_SIZES, 4L),
             Map.entry(Mutant.LISTS_ONE_REPLICA, 2L),
             Map.entry(Mutant.BACKS_UP_FOREIGN_VOLUMES, 2L),
             Map.entry(Mutant.IGNORES_OLDER_VERSIONS, 3L),

@@ -267,4 +267,24 @@ final class RingChangeMutants {
     private static List<Effect> map(List<Effect> effects, UnaryOperator<Effect> change) {
         return effects.stream().map(change).toList();
     }
+
+    /** A node reports all its partitions as equally large. */
+    static final class PlansWithAverageSizes implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof ControlEvent.StorageObserved(boolean isEmpty, Message.StorageReport report))) {
+                return event;
+            }
+            List<Long> sizes = report.partitionBytes();
+            long average = (long) sizes.stream()
+                    .filter(bytes -> bytes > 0)
+                    .mapToLong(Long::longValue)
+                    .average()
+                    .orElse(0);
+            List<Long> even =
+                    sizes.stream().map(bytes -> bytes > 0 ? average : 0).toList();
+            return new ControlEvent.StorageObserved(
+                    isEmpty, new Message.StorageReport(report.freeBytes(), even, report.incomplete()));
+        }
+    }
 }

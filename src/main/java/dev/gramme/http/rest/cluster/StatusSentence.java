@@ -35,7 +35,9 @@ final class StatusSentence {
             return self + " is a member of ring " + topology.settled().version();
         }
         if (topology.latest().isEvicted(self)) {
-            return self + " was evicted: keep it running, so that it hands off its data and rejoins";
+            return storedBytes(self, cluster) == 0 && hints.isEmpty() && !hasUnpublishedChanges
+                    ? self + " was evicted, and stores nothing any more: keep it running, so that it rejoins"
+                    : self + " was evicted: keep it running, so that it hands off its data and rejoins";
         }
         if (isMember) {
             return self + " is leaving: it hands its partitions over to their new owners";
@@ -43,7 +45,7 @@ final class StatusSentence {
         if (willBeMember) {
             return self + " is joining: it is receiving its partitions";
         }
-        if (isStagedToJoin(self, cluster)) {
+        if (isStagedToJoin(self, cluster) && storedBytes(self, cluster) == 0) {
             return self + " waits to join: commit the plan to let it in";
         }
         if (storedBytes(self, cluster) == 0 && !hints.isEmpty()) {

@@ -65,8 +65,10 @@ final class ChangeValidator {
                         : objectionToRemove(
                                 node,
                                 topology.settled().isEvicted(node)
-                                        ? "let it rejoin"
-                                        : "let it leave with `gramme cluster leave " + node + "`");
+                                        ? "keep it running, so that it rejoins"
+                                        : objectionToLeave(change, others)
+                                                .map(Objection::reason)
+                                                .orElse("let it leave with `gramme cluster leave " + node + "`"));
             case EVICT -> objectionToEvict(change, others);
             case REPLACE ->
                 !topology.settled().lists(node) ? Objection.of(notInRing(node)) : objectionToReplace(change, others);
@@ -92,9 +94,10 @@ final class ChangeValidator {
         }
         if (record.storedBytes() > 0 && !topology.members().contains(node)) {
             // It may hold the only copies of writes. A joining node sets them aside, or drops them after a cancel.
-            return Objection.of(
-                    node + " still holds data from before: it hands that to the owners first. Ask again when its status"
-                            + " says that it stores nothing, or start it with an empty data directory");
+            return Objection.of(node
+                    + " still holds data from before, perhaps the only copy of some writes: keep it running while it"
+                    + " hands that to the owners. Ask again when its status says that it stores nothing"
+                    + (topology.settled().isEvicted(node) ? "" : ", or waits to join"));
         }
         return objectionToWeight(node, record.weight());
     }
@@ -137,9 +140,9 @@ final class ChangeValidator {
         for (NodeId node : nodes) {
             MemberDescriptor record = records.get(node);
             if (record == null) {
-                return Objection.of(
-                        node + " has been down since this node started, and may run a version that does not support "
-                                + feature + ": start it with the new version first, or remove it");
+                return Objection.of(node
+                        + " has been down since this node started, and may run a version that does not support "
+                        + feature + ". It needs the new version: " + remedies().startOrRemove(node));
             }
             Optional<Objection> objection = MemberDescriptor.objectionTo(feature, format, List.of(record));
             if (objection.isPresent()) {
@@ -157,12 +160,16 @@ final class ChangeValidator {
         }
         if (topology.settled().members().containsKey(successor)) {
             return Objection.of(successor + " is in the ring already and can't take the place of " + old
-                    + ": start a new node for it, or `gramme cluster remove --force " + old + "`");
+                    + ": start a new node for it with `--seeds`, and name that one");
         }
         if (others.stream().anyMatch(other -> successor.equals(other.successor()))) {
             return Objection.of(successor + " is to replace another member already: start one new node for each");
         }
-        return objectionToRemove(old, "let " + successor + " join and " + old + " leave in one plan")
+        return objectionToRemove(
+                        old,
+                        topology.settled().isEvicted(old)
+                                ? "keep it running, so that it rejoins"
+                                : "let " + successor + " join and " + old + " leave in one plan")
                 .or(() -> objectionToJoin(successor));
     }
 
@@ -170,8 +177,7 @@ final class ChangeValidator {
         return isDown(node)
                 ? Optional.empty()
                 : Objection.of(node + " is alive (" + stateOf(node)
-                        + "), and only members that are down can be removed by force: " + instead
-                        + ", or stop it first");
+                        + "), and only members that are down can be removed by force: " + instead);
     }
 
     /**
@@ -198,14 +204,17 @@ final class ChangeValidator {
                 case NONE, WEIGHT, ZONE, EVICT -> {}
             }
         }
-        return left.size() >= replicas
-                ? Optional.empty()
-                : Objection.of(
-                        change.node()
-                                + (change.kind() == StagedChange.Kind.EVICT ? " can't be evicted: " : " can't leave: ")
-                                + left.size() + " members would be left, fewer than N = "
-                                + replicas
-                                + "; let another node join first, or in the same plan, or lower N with `gramme cluster replicas`");
+        if (left.size() >= replicas) {
+            return Optional.empty();
+        }
+        boolean isEviction = change.kind() == StagedChange.Kind.EVICT;
+        boolean mayLowerN = (!isEviction || left.size() >= Eviction.MIN_REPLICAS)
+                && objectionToReplicas(left.size(), others).isEmpty();
+        return Objection.of(change.node() + (isEviction ? " can't be evicted: " : " can't leave: ") + left.size()
+                + " members would be left, fewer than N = " + replicas
+                + "; start another node with `--seeds`, which joins in the same plan"
+                + (mayLowerN ? ", or lower N with `gramme cluster replicas " + left.size() + "`" : "")
+                + ". Then run `gramme cluster " + (isEviction ? "evict " : "leave ") + change.node() + "`");
     }
 
     private Optional<Objection> objectionToEvict(StagedChange change, Collection<StagedChange> others) {
@@ -220,12 +229,42 @@ final class ChangeValidator {
         List<StagedChange> inEffect = others.stream()
                 .filter(other -> other.kind() != StagedChange.Kind.EVICT || isDown(other.node()))
                 .toList();
-        return EvictionLimits.objection(topology.settled(), node, inEffect, hasSites)
+        if (topology.settled().evicted() instanceof NodeId evicted) {
+            return objectionToSecondEviction(evicted, node);
+        }
+        return EvictionLimits.objection(topology.settled(), node, inEffect, hasSites, remedies())
                 .or(() -> objectionToLeave(change, others))
                 .or(() -> objectionToOlderNodes(
                         "evictions",
                         Formats.EVICTIONS,
                         Stream.concat(Stream.of(change), others.stream()).toList()));
+    }
+
+    /** Neither the rejoin nor the removal of the evicted member makes way, because both wait for the other one. */
+    private Optional<Objection> objectionToSecondEviction(NodeId evicted, NodeId node) {
+        if (evicted.equals(node)) {
+            return Objection.of(node + " is evicted already");
+        }
+        String remedy = isUp(evicted)
+                ? remedies().startOrReplace(node, evicted.name())
+                : remedies().startOrRemove(node);
+        return Objection.of(evicted + " is evicted already, and only one member can be: " + remedy);
+    }
+
+    /** Says what frees a plan that would wait for this member. */
+    String remedyForAbsent(NodeId node, List<StagedChange> planned) {
+        List<StagedChange> others =
+                planned.stream().filter(other -> !other.node().equals(node)).toList();
+        StagedChange eviction =
+                new StagedChange(node, 0, topology.settled().version(), StagedChange.Kind.EVICT, 0, null);
+        boolean mayEvict = remedies().mayGoOnWithout(node)
+                && objectionToEvict(eviction, others).isEmpty();
+        return (mayEvict ? "evict it with `gramme cluster evict " + node + "`, or " : "")
+                + remedies().startOrRemove(node);
+    }
+
+    Remedies remedies() {
+        return new Remedies(topology, this::isDown);
     }
 
     boolean isUp(NodeId node) {

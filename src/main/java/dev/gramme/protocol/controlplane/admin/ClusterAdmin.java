@@ -8,9 +8,11 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Objection;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.transition.RingTransition;
 import dev.gramme.protocol.controlplane.transition.StagedChanges;
 import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.Message.StorageReport;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +46,7 @@ public final class ClusterAdmin {
     private final SortedMap<NodeId, Liveness> liveness;
     private final Catalogue buckets;
     private final ClaimCache claimCache;
+    private final KnownStorage storage;
     private final boolean hasSites;
 
     /** @param rival a higher proposal that this node can't switch to; null if there is none */
@@ -55,7 +59,9 @@ public final class ClusterAdmin {
             SortedMap<NodeId, Liveness> liveness,
             Catalogue buckets,
             ClaimCache claimCache,
+            KnownStorage storage,
             boolean hasSites) {
+        this.storage = storage;
         this.self = self;
         this.transition = transition;
         this.staged = staged;
@@ -82,9 +88,11 @@ public final class ClusterAdmin {
                 ClusterCommandOutcome.refused(self + " is in a cluster already, with ring "
                         + transition.settled().version());
             case ClusterCommand.Stage stage -> stage(stage);
+            case ClusterCommand.Survey ignored -> ClusterCommandOutcome.DONE;
             case ClusterCommand.Plan ignored -> plan();
             case ClusterCommand.Commit commit -> commit(commit, propose);
             case ClusterCommand.Follow follow -> follow(follow, propose);
+            case ClusterCommand.Withdraw withdraw -> withdraw(withdraw, propose);
             case ClusterCommand.Cancel ignored -> cancel(propose);
         };
     }
@@ -231,8 +239,14 @@ public final class ClusterAdmin {
         if (plan == null) {
             return answer;
         }
-        List<String> shortages =
-                PlanSpace.shortages(plan, node -> follow.freeBytes().getOrDefault(node, 0L));
+        for (NodeId node : plan.after().memberIds()) {
+            if (records.get(node) instanceof MemberDescriptor record
+                    && record.wireFormat() >= Formats.STORAGE_REPORTS
+                    && !storage.reports().containsKey(node)) {
+                return ClusterCommandOutcome.refused(node + " has not reported the sizes of its partitions");
+            }
+        }
+        List<String> shortages = PlanSpace.shortages(plan, node -> freeBytes(node, follow), storage.extraBytes());
         if (!shortages.isEmpty()) {
             boolean isResize =
                     Objects.equals(plan.before().eviction(), plan.after().eviction());
@@ -251,20 +265,44 @@ public final class ClusterAdmin {
         return answer;
     }
 
+    /** A node may refuse writes although its file system reports free space, for example because of a quota. */
+    private long freeBytes(NodeId node, ClusterCommand.Follow follow) {
+        return records.get(node) instanceof MemberDescriptor record && !record.writable()
+                ? 0
+                : Math.min(
+                        follow.freeBytes().getOrDefault(node, 0L),
+                        storage.reports()
+                                .getOrDefault(node, StorageReport.UNKNOWN)
+                                .freeBytes());
+    }
+
+    private ClusterCommandOutcome withdraw(ClusterCommand.Withdraw withdraw, Consumer<Proposal> propose) {
+        Proposal mine = transition.proposal();
+        if (mine == null || !mine.id().equals(withdraw.proposal())) {
+            return ClusterCommandOutcome.refused("another change of the ring came first");
+        }
+        Predicate<StagedChange> isVoid = change -> withdraw.unstaged().contains(change.node())
+                && (change.kind() == StagedChange.Kind.JOIN || change.kind() == StagedChange.Kind.EVICT);
+        return withdraw(mine, () -> staged.cancel(isVoid), propose);
+    }
+
+    private ClusterCommandOutcome withdraw(Proposal mine, Runnable unstage, Consumer<Proposal> propose) {
+        if (!transition.topology().serves(self)) {
+            return ClusterCommandOutcome.refused(self + " is not in the ring: cancel at one of its members");
+        }
+        if (isLockedByAny(mine)) {
+            return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
+                    + " is about to complete and can't be cancelled any more: once it has, plan the opposite change");
+        }
+        unstage.run();
+        propose.accept(new Proposal(nextNumber(), self, mine.base(), null, new TreeSet<>()));
+        return ClusterCommandOutcome.DONE;
+    }
+
     private ClusterCommandOutcome cancel(Consumer<Proposal> propose) {
         Proposal mine = transition.proposal();
         if (mine != null && !mine.isWithdrawal()) {
-            if (!transition.topology().serves(self)) {
-                return ClusterCommandOutcome.refused(self + " is not in the ring: cancel at one of its members");
-            }
-            if (isLockedByAny(mine)) {
-                return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
-                        + " is about to complete and can't be cancelled any more: once it has, plan the"
-                        + " opposite change");
-            }
-            staged.cancel();
-            propose.accept(new Proposal(nextNumber(), self, mine.base(), null, new TreeSet<>()));
-            return ClusterCommandOutcome.DONE;
+            return withdraw(mine, staged::cancel, propose);
         }
         return staged.cancel()
                 ? ClusterCommandOutcome.DONE
@@ -283,6 +321,6 @@ public final class ClusterAdmin {
     }
 
     private RingPlanner planner() {
-        return new RingPlanner(transition.settled(), records, validator(), claimCache, hasSites);
+        return new RingPlanner(transition.settled(), records, validator(), claimCache, storage, hasSites);
     }
 }

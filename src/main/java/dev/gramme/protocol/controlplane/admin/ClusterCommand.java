@@ -1,6 +1,7 @@
 package dev.gramme.protocol.controlplane.admin;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.List;
@@ -63,6 +64,9 @@ public sealed interface ClusterCommand {
         }
     }
 
+    /** Ask the nodes for the sizes of their partitions, which a {@link Plan} then uses instead of their average. */
+    record Survey() implements ClusterCommand {}
+
     /** Show what the staged changes would do. */
     record Plan() implements ClusterCommand {}
 
@@ -82,6 +86,15 @@ public sealed interface ClusterCommand {
      * @param freeBytes the free disk space of each node
      */
     record Follow(long base, List<StagedChange> changes, SortedMap<NodeId, Long> freeBytes) implements ClusterCommand {}
+
+    /**
+     * Withdraw this transition if that is still possible, and keep what operators have staged. A node sends this to
+     * itself when the change can't finish, or is no longer wanted.
+     *
+     * @param reason completes "withdrawn, because"
+     * @param unstaged the nodes whose staged join or eviction has lost its purpose
+     */
+    record Withdraw(Proposal.Id proposal, String reason, List<NodeId> unstaged) implements ClusterCommand {}
 
     /** Forget the staged changes, and withdraw the transition in progress if that is still possible. */
     record Cancel() implements ClusterCommand {}

@@ -19,33 +19,33 @@ final class EvictionLimits {
     private EvictionLimits() {}
 
     /** @param others the other changes of the same plan */
-    static Optional<Objection> objection(Ring ring, NodeId node, List<StagedChange> others, boolean hasSites) {
-        if (ring.evicted() instanceof NodeId evicted) {
-            return Objection.of(evicted + " is evicted already, and only one member can be: bring it back, or if it is"
-                    + " permanently gone, run `gramme cluster remove --force " + evicted + "`");
-        }
+    static Optional<Objection> objection(
+            Ring ring, NodeId node, List<StagedChange> others, boolean hasSites, Remedies remedies) {
         int replicas = ring.ownersPerPartition();
         for (StagedChange other : others) {
             if (other.kind() == StagedChange.Kind.EVICT) {
-                return Objection.of(
-                        "only one member can be evicted at a time: bring " + node + " or " + other.node() + " back");
+                return Objection.of("only one member can be evicted at a time: start " + node + " or " + other.node());
             }
             if (other.isForced() && partitionsOf(node, ring).anyMatch(p -> ring.owns(other.node(), p))) {
                 return Objection.of(
                         node + " can't be evicted while " + other.node() + " is removed, because it may hold"
-                                + " the last copy of their writes: bring one of them back, or remove both by force");
+                                + " the last copy of their writes: " + remedies.startOrRemove(node));
             }
             replicas = other.kind() == StagedChange.Kind.REPLICAS ? Math.min(replicas, other.replicas()) : replicas;
         }
         if (replicas < Eviction.MIN_REPLICAS) {
             return Objection.of("an eviction needs at least " + Eviction.MIN_REPLICAS + " copies of each key, not "
-                    + replicas + ": bring " + node + " back, or replace it");
+                    + replicas + ": "
+                    + (replicas < ring.ownersPerPartition()
+                            ? "withdraw the staged N with `gramme cluster cancel`"
+                            : remedies.startOrReplace(node, "NEW_NODE")));
         }
         if (hasSites
                 && partitionsOf(node, ring)
                         .anyMatch(p -> ring.ownersIn(ring.zoneOf(node), p).size() == 1)) {
             return Objection.of(node + " holds the only copy of some keys in site " + ring.zoneOf(node)
-                    + ", so reads with" + " quorum=local would miss their latest writes: bring it back, or replace it");
+                    + ", so reads with quorum=local would miss their latest writes: "
+                    + remedies.startOrReplace(node, "NEW_NODE"));
         }
         return Optional.empty();
     }
@@ -62,8 +62,8 @@ final class EvictionLimits {
         return worse == 0
                 ? Optional.empty()
                 : Objection.of(Units.count(worse, "partition") + " would have more copies in one zone without "
-                        + after.evicted() + ": replace it, or accept that with `gramme cluster evict " + after.evicted()
-                        + "`");
+                        + after.evicted() + ": start it, or accept that with `gramme cluster evict " + after.evicted()
+                        + "` and commit");
     }
 
     private static boolean isWorse(Collection<Integer> before, Collection<Integer> after) {

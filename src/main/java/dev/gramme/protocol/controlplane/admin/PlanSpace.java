@@ -19,20 +19,28 @@ public final class PlanSpace {
 
     private PlanSpace() {}
 
+    /** Returns the free space below which a node is full. It keeps room to rewrite the file of any one partition. */
+    public static long reserveBytes(long largestPartitionBytes) {
+        return DiskReserve.BASE_BYTES + largestPartitionBytes;
+    }
+
     /**
      * Describes each member that lacks room, without a remedy. The plan fits if there is none.
      *
      * @param freeBytes as the file system of a node reports them; null to skip the node
+     * @param extraBytes see {@link KnownStorage#extraBytes}
      */
-    public static List<String> shortages(RingPlan plan, Function<NodeId, @Nullable Long> freeBytes) {
+    static List<String> shortages(
+            RingPlan plan, Function<NodeId, @Nullable Long> freeBytes, Map<NodeId, Long> extraBytes) {
         List<String> shortages = new ArrayList<>();
         for (RingPlan.Share share : plan.shares()) {
             if (share.gains() > 0 && freeBytes.apply(share.id()) instanceof Long free) {
-                // A node also keeps room to rewrite the file of one partition.
-                long keptBytes = DiskReserve.BASE_BYTES + share.bytesToReceive() / share.gains();
-                long roomBytes = (long) (MAX_SHARE_OF_FREE_SPACE * Math.max(0, free - keptBytes));
-                if (share.bytesToReceive() > roomBytes) {
+                long extra = extraBytes.getOrDefault(share.id(), 0L);
+                long spareBytes = free - reserveBytes(share.largestPartitionBytes());
+                long roomBytes = (long) (MAX_SHARE_OF_FREE_SPACE * Math.max(0, spareBytes));
+                if (spareBytes < 0 || share.bytesToReceive() + extra > roomBytes) {
                     shortages.add(share.id() + " would receive about " + Units.bytes(share.bytesToReceive())
+                            + (extra == 0 ? "" : " and needs " + Units.bytes(extra) + " more after a failed attempt")
                             + ", but has room for only " + Units.bytes(roomBytes) + " (" + Units.bytes(free)
                             + " free, less its reserve and a margin)");
                 }
@@ -43,7 +51,7 @@ public final class PlanSpace {
 
     /** The warnings for an operator, who may commit the plan anyway. */
     public static List<String> warnings(RingPlan plan, Map<NodeId, Long> freeBytes) {
-        return shortages(plan, freeBytes::get).stream()
+        return shortages(plan, freeBytes::get, Map.of()).stream()
                 .map(shortage -> shortage + ". A full disk stalls the change: enlarge it first, or add a node to the"
                         + " same zone in this plan")
                 .toList();

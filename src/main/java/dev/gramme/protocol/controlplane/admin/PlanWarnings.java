@@ -10,6 +10,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -82,7 +83,8 @@ final class PlanWarnings {
         if (after.evicted() instanceof NodeId node) {
             warnings.add(
                     node + " is evicted: its data stays valid, and it rejoins by itself if it returns. No tombstones"
-                            + " are purged until then, or until you run `gramme cluster remove --force " + node + "`");
+                            + " are purged until then. If it turns out to be permanently gone, run `gramme cluster remove --force "
+                            + node + "`");
         } else if (before.evicted() instanceof NodeId node && !after.lists(node)) {
             warnings.add(node + " is removed permanently: writes that it alone has acknowledged are lost");
         }
@@ -120,14 +122,28 @@ final class PlanWarnings {
     }
 
     /** Warns of the members for which the change would wait. */
-    static List<String> ofAbsentMembers(Ring before, Ring after, SortedSet<NodeId> excluded, Predicate<NodeId> isUp) {
+    static List<String> ofAbsentMembers(
+            Ring before,
+            Ring after,
+            SortedSet<NodeId> excluded,
+            Predicate<NodeId> isUp,
+            Function<NodeId, String> remedy) {
         return Stream.concat(before.memberIds().stream(), after.memberIds().stream())
                 .distinct()
                 .filter(node -> !excluded.contains(node) && !isUp.test(node))
                 .map(node -> node + " is down or does not answer, and a ring change needs every member, so this one"
-                        + " will wait for it. Start " + node + (after.eviction() == null ? ", evict it" : "")
-                        + ", or if it is permanently gone, run"
-                        + " `gramme cluster remove --force " + node + "` and commit that too")
+                        + " will wait for it: " + remedy.apply(node))
+                .toList();
+    }
+
+    /** Warns if an eviction would wait for the very member that it evicts. */
+    static List<String> ofRebuilds(Ring before, Ring after, KnownStorage storage, Remedies remedies) {
+        if (before.evicted() != null || !(after.evicted() instanceof NodeId evicted)) {
+            return List.of();
+        }
+        return storage.rebuildingFrom(evicted, before).stream()
+                .map(node -> node + " is rebuilding partitions of which " + evicted + " may hold the last copy, so the"
+                        + " copying will wait for " + evicted + ": " + remedies.startOrRemove(evicted))
                 .toList();
     }
 

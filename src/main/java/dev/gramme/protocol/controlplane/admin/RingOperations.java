@@ -46,7 +46,10 @@ public final class RingOperations {
 
     /** @param rival a higher proposal that this node can't switch to; null if there is none */
     public ClusterAdmin clusterAdmin(
-            @Nullable Proposal rival, SortedMap<NodeId, MemberDescriptor> known, SortedMap<NodeId, Liveness> liveness) {
+            @Nullable Proposal rival,
+            SortedMap<NodeId, MemberDescriptor> known,
+            SortedMap<NodeId, Liveness> liveness,
+            KnownStorage storage) {
         return new ClusterAdmin(
                 settings.self(),
                 transition,
@@ -56,6 +59,7 @@ public final class RingOperations {
                 liveness,
                 buckets.get(),
                 claimCache,
+                storage,
                 settings.timings().zoneRoundTripMillis() > 0);
     }
 

@@ -37,8 +37,17 @@ public record RingPlan(
      * @param after partitions owned afterwards; 0 for a node that leaves
      * @param gains partitions to receive
      * @param bytesToReceive the size of these partitions, about
+     * @param largestPartitionBytes the size of the largest partition that it owns in either ring; 0 if it gains none
      */
-    public record Share(NodeId id, String zone, int weight, int before, int after, int gains, long bytesToReceive) {}
+    public record Share(
+            NodeId id,
+            String zone,
+            int weight,
+            int before,
+            int after,
+            int gains,
+            long bytesToReceive,
+            long largestPartitionBytes) {}
 
     public RingPlan {
         changes = List.copyOf(changes);

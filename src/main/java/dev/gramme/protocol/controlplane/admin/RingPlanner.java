@@ -31,6 +31,7 @@ final class RingPlanner {
     private final SortedMap<NodeId, MemberDescriptor> records;
     private final ChangeValidator changeValidator;
     private final ClaimCache claimCache;
+    private final KnownStorage storage;
     private final boolean hasSites;
 
     RingPlanner(
@@ -38,7 +39,9 @@ final class RingPlanner {
             SortedMap<NodeId, MemberDescriptor> records,
             ChangeValidator changeValidator,
             ClaimCache claimCache,
+            KnownStorage storage,
             boolean hasSites) {
+        this.storage = storage;
         this.settled = settled;
         this.records = records;
         this.changeValidator = changeValidator;
@@ -81,7 +84,13 @@ final class RingPlanner {
         }
         SortedSet<NodeId> excluded = draft.members().excluded();
         List<String> warnings = new ArrayList<>(draft.warnings());
-        warnings.addAll(PlanWarnings.ofAbsentMembers(settled, after, excluded, changeValidator::isUp));
+        warnings.addAll(PlanWarnings.ofAbsentMembers(
+                settled,
+                after,
+                excluded,
+                changeValidator::isUp,
+                node -> changeValidator.remedyForAbsent(node, draft.changes())));
+        warnings.addAll(PlanWarnings.ofRebuilds(settled, after, storage, changeValidator.remedies()));
         warnings.addAll(PlanWarnings.of(settled, after, excluded));
         warnings.addAll(ChosenQuorums.warnings(changeValidator.buckets(), settled, after));
         warnings.addAll(PlanWarnings.ofConfiguredZones(after, records.values()));
@@ -169,7 +178,8 @@ final class RingPlanner {
         SortedSet<NodeId> excluded = inProgress.without(dead).excluded();
         List<String> warnings = new ArrayList<>();
         warnings.add("the change in progress can't be altered any more, and completes without waiting for " + dead);
-        warnings.addAll(PlanWarnings.ofAbsentMembers(settled, target, excluded, changeValidator::isUp));
+        warnings.addAll(PlanWarnings.ofAbsentMembers(
+                settled, target, excluded, changeValidator::isUp, changeValidator.remedies()::startOrRemove));
         for (NodeId node : dead) {
             if (target.members().containsKey(node)) {
                 warnings.add(node + " is still in ring " + target.version()
@@ -181,23 +191,22 @@ final class RingPlanner {
 
     private RingPlan plan(Ring after, List<StagedChange> changes, SortedSet<NodeId> excluded, List<String> warnings) {
         RingDiff diff = RingDiff.between(settled, after);
-        SortedMap<NodeId, Integer> gains = new TreeMap<>();
-        diff.gained().forEach(gain -> gains.merge(gain.node(), 1, Integer::sum));
-        double bytesPerPlace = bytesPerPlace();
+        SortedMap<NodeId, Intake> intakes = storage.intakes(settled, after, records);
         SortedMap<NodeId, RingMember> allMembers = new TreeMap<>(settled.members());
         allMembers.putAll(after.members());
         List<RingPlan.Share> shares = new ArrayList<>();
         for (RingMember member : allMembers.values()) {
             NodeId id = member.id();
-            int gained = gains.getOrDefault(id, 0);
+            Intake intake = intakes.getOrDefault(id, Intake.NONE);
             shares.add(new RingPlan.Share(
                     id,
                     member.zone(),
                     member.weight(),
                     settled.ownedPartitions(id),
                     after.ownedPartitions(id),
-                    gained,
-                    Math.round(gained * bytesPerPlace)));
+                    intake.partitions(),
+                    intake.bytes(),
+                    intake.largestBytes()));
         }
         int moves = diff.gained().size();
         return new RingPlan(
@@ -209,22 +218,8 @@ final class RingPlanner {
                 shares,
                 moves,
                 diff.leastPossible(),
-                Math.round(moves * bytesPerPlace),
+                intakes.values().stream().mapToLong(Intake::bytes).sum(),
                 warnings);
-    }
-
-    /** An estimate that takes all partitions to be of the same size. */
-    private double bytesPerPlace() {
-        long bytes = 0;
-        long places = 0;
-        for (NodeId member : settled.memberIds()) {
-            MemberDescriptor record = records.get(member);
-            if (record != null && record.storedBytes() > 0) {
-                bytes += record.storedBytes();
-                places += settled.ownedPartitions(member);
-            }
-        }
-        return places == 0 ? 0 : (double) bytes / places;
     }
 
     /**

@@ -9,6 +9,8 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.text.Objection;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.KnownStorage;
 import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
@@ -16,13 +18,17 @@ import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Message.EvictionAnswer.Consent;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides what one node may do about an eviction, judging by its own view of the cluster. It changes nothing. */
-record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, EvictionTimings timings) {
+record EvictionRules(
+        NodeId self, KnownCluster cluster, KnownStorage storage, LivenessTimers timers, EvictionTimings timings) {
 
     /** Returns null if no member is evicted or due. If nothing is in the way, the proposer polls the others. */
     @Nullable
@@ -35,14 +41,16 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
             return new EvictionStatus(
                     member,
                     Stage.COPYING,
-                    waitForOthers(member).orElse("the other members are copying its partitions"));
+                    waitForOthers(member)
+                            .or(() -> waitForRebuild(member))
+                            .orElse("the other members are copying its partitions"));
         }
         if (!RemovalAdvice.reachesMajority(topology, cluster::isDown)) {
             // This node may be the one that is cut off, so it calls nobody due.
             return null;
         }
         return topology.settled().memberIds().stream()
-                .filter(member -> topology.serves(member) && isOverdue(member))
+                .filter(member -> topology.serves(member) && isDue(member))
                 .findFirst()
                 .map(member -> new EvictionStatus(
                         member,
@@ -54,6 +62,11 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
                                                 : "a ring change is in progress: cancel it, or add `gramme cluster evict "
                                                         + member + "` and commit")))
                 .orElse(null);
+    }
+
+    /** A member stays due after its eviction was withdrawn, so that the status shows why it is still in the ring. */
+    private boolean isDue(NodeId member) {
+        return timings.evicts() && cluster.isDown(member) && timers.hasBeenAway(member, timings.evictAfter());
     }
 
     private boolean isOverdue(NodeId member) {
@@ -85,32 +98,81 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
     }
 
     private Optional<String> waitForOthers(NodeId member) {
-        return cluster.topology().requiredMembers().stream()
-                .filter(other -> !other.equals(member) && cluster.isDown(other))
+        return othersThan(member)
+                .filter(cluster::isDown)
                 .findFirst()
                 .map(other -> other + " is down, and all other members are needed: start it" + orRemove(other));
+    }
+
+    private Stream<NodeId> othersThan(NodeId member) {
+        return cluster.topology().requiredMembers().stream().filter(other -> !other.equals(member));
+    }
+
+    private Optional<String> waitForRebuild(NodeId member) {
+        return rebuildingFrom(member)
+                .map(other -> other + " is rebuilding partitions of which " + member + " may hold the last copy, so the"
+                        + " copying waits for " + member + ": start it" + orRemove(member));
+    }
+
+    private Optional<NodeId> rebuildingFrom(NodeId member) {
+        return storage.rebuildingFrom(member, cluster.topology().settled()).stream()
+                .findFirst();
     }
 
     private String orRemove(NodeId member) {
         return RemovalAdvice.after(member, cluster.topology(), cluster::isDown);
     }
 
-    /** Whether the change in progress evicts a member that is back, or readmits one that has gone again. */
-    boolean shouldWithdraw() {
+    /** Returns the withdrawal of the eviction or rejoin in progress, if it has lost its purpose or can't finish. */
+    Optional<ClusterCommand.Withdraw> withdrawal() {
         Topology topology = cluster.topology();
         if (!(topology.proposal() instanceof Proposal proposal)
                 || !(topology.evicted() instanceof NodeId member)
                 || !topology.serves(self)) {
-            return false;
+            return Optional.empty();
         }
+        Optional<String> reason = reasonToWithdraw(member, proposal);
+        if (reason.isPresent()) {
+            return Optional.of(new ClusterCommand.Withdraw(proposal.id(), reason.get(), List.of(member)));
+        }
+        return Eviction.isAutomaticStep(topology.settled(), topology.latest())
+                ? reasonToGiveUp(member).map(why -> new ClusterCommand.Withdraw(proposal.id(), why, List.of()))
+                : Optional.empty();
+    }
+
+    /** Finds out whether the change evicts a member that is back, or readmits one that has gone again. */
+    private Optional<String> reasonToWithdraw(NodeId member, Proposal proposal) {
+        Topology topology = cluster.topology();
         if (topology.settled().eviction() instanceof Eviction eviction) {
-            return topology.serves(member) && timers.hasBeenDown(member, timings.probation(eviction));
+            return topology.serves(member) && timers.hasBeenDown(member, timings.probation(eviction))
+                    ? Optional.of(member + " was down again")
+                    : Optional.empty();
         }
         // This node may not have noticed the failure yet, so the member must also have heard of the proposal.
-        return cluster.isUp(member)
+        boolean isBack = cluster.isUp(member)
                 && cluster.records().get(member) instanceof MemberDescriptor record
                 && record.progress().settled() == proposal.base()
                 && proposal.id().equals(record.progress().proposal());
+        return isBack ? Optional.of(member + " was back") : Optional.empty();
+    }
+
+    /**
+     * Finds out why an automatic change can't finish. Each reason also keeps it from starting again. The proposer
+     * watches the free space of all receivers, but it may be down, or run an older version.
+     */
+    private Optional<String> reasonToGiveUp(NodeId member) {
+        Topology topology = cluster.topology();
+        if (cluster.isFull(self)
+                && IntStream.range(0, topology.settled().partitions()).anyMatch(p -> topology.gains(self, p))) {
+            return Optional.of("the disk of " + self + " was full");
+        }
+        Duration period = timings.evicts() ? timings.evictAfter() : timings.rejoinAfter();
+        return othersThan(member)
+                .filter(other -> timers.hasBeenDown(other, period))
+                .findFirst()
+                .map(other -> other + " was down")
+                .or(() -> rebuildingFrom(member)
+                        .map(other -> other + " had lost data that only " + member + " may hold"));
     }
 
     /** Returns the nodes that must consent: the members of the next ring. */
@@ -154,7 +216,9 @@ record EvictionRules(NodeId self, KnownCluster cluster, LivenessTimers timers, E
             case GIVEN -> Optional.empty();
             case OTHER_RING -> Objection.of(voter + " has not settled on the same ring");
             case NO_SETTING -> Objection.of(voter + " runs without --evict-after: set it on all members");
-            case TOO_EARLY -> Objection.of(voter + " has not found " + member + " down for the whole period yet");
+            case TOO_EARLY ->
+                Objection.of(voter + " has not found " + member
+                        + " down for the whole period yet, which starts again with each ring change");
             case INCOMPLETE ->
                 Objection.of(voter + " is rebuilding partitions, and " + member + " may hold what it lacks: bring "
                         + member + " back");

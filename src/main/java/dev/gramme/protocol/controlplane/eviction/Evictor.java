@@ -7,6 +7,7 @@ import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.KnownStorage;
 import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
@@ -34,7 +35,8 @@ public final class Evictor {
     private final EvictionTimings timings;
     private final LivenessTimers timers = new LivenessTimers();
     private final SortedMap<NodeId, Message.EvictionAnswer> answers = new TreeMap<>();
-    private ControlEvent.StorageObserved own = new ControlEvent.StorageObserved(false, false, 0);
+    private ControlEvent.StorageObserved own =
+            new ControlEvent.StorageObserved(/* isEmpty= */ false, Message.StorageReport.UNKNOWN);
 
     /** The question of the poll in progress; null between polls. */
     private Message.@Nullable EvictionQuestion question;
@@ -49,6 +51,9 @@ public final class Evictor {
     /** Why the proposer's last poll changed nothing. */
     private String obstacle = "";
 
+    /** Why this node has withdrawn the last attempt; empty if it has not. */
+    private String withdrawal = "";
+
     /** @param bootId keeps answers to an earlier process from counting */
     public Evictor(NodeId self, long bootId, EvictionTimings timings) {
         this.self = self;
@@ -57,17 +62,22 @@ public final class Evictor {
     }
 
     public void observed(
-            ControlEvent.StorageObserved storage, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
-        own = storage;
+            ControlEvent.StorageObserved observed,
+            KnownCluster cluster,
+            KnownStorage storage,
+            long nowNanos,
+            List<ControlEffect> effects) {
+        own = observed;
         timers.observe(cluster, nowNanos);
-        EvictionRules rules = rules(cluster);
+        EvictionRules rules = rules(cluster, storage);
         EvictionStatus status = rules.status();
+        if (status == null || status.stage() == Stage.AWAY) {
+            withdrawal = "";
+        }
         if (status == null || !status.waitingFor().isEmpty()) {
             question = null;
             obstacle = "";
-            if (rules.shouldWithdraw()) {
-                effects.add(new ControlEffect.ChangeRing(new ClusterCommand.Cancel()));
-            }
+            rules.withdrawal().ifPresent(command -> effects.add(new ControlEffect.ChangeRing(command)));
         } else if (rules.isProposer() && nowNanos >= nextNanos) {
             if (question == null) {
                 poll(status, rules, nowNanos, effects);
@@ -94,13 +104,19 @@ public final class Evictor {
     }
 
     private Message.EvictionAnswer answer(Message.EvictionQuestion asked, EvictionRules rules) {
-        return new Message.EvictionAnswer(asked.round(), rules.consent(asked, own), own.freeBytes());
+        return new Message.EvictionAnswer(
+                asked.round(), rules.consent(asked, own), own.report().freeBytes());
     }
 
     public void received(
-            NodeId from, Message.EvictionPoll poll, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
+            NodeId from,
+            Message.EvictionPoll poll,
+            KnownCluster cluster,
+            KnownStorage storage,
+            long nowNanos,
+            List<ControlEffect> effects) {
         timers.observe(cluster, nowNanos);
-        EvictionRules rules = rules(cluster);
+        EvictionRules rules = rules(cluster, storage);
         switch (poll) {
             case Message.EvictionQuestion asked -> {
                 obstacle = asked.obstacle();
@@ -131,7 +147,7 @@ public final class Evictor {
                 .flatMap(voter -> EvictionRules.objection(voter, answers.get(voter), asked.member()).stream())
                 .findFirst();
         if (objection.isPresent()) {
-            obstacle = objection.get().reason();
+            obstacle = afterWithdrawal(objection.get().reason());
             nextNanos = nowNanos;
             return;
         }
@@ -145,22 +161,32 @@ public final class Evictor {
         effects.add(new ControlEffect.ChangeRing(requested));
     }
 
-    /** Must be told the outcome of every command, to learn why a plan of its own was refused. */
+    /** Must be told the outcome of every command, to learn why a plan of its own was refused or withdrawn. */
     public void administered(ClusterCommand command, ClusterCommandOutcome outcome) {
         if (command.equals(requested)) {
-            obstacle = outcome.refusal();
+            withdrawal = outcome.refusal().isEmpty() ? "" : withdrawal;
+            obstacle = afterWithdrawal(outcome.refusal());
+        } else if (command instanceof ClusterCommand.Withdraw withdraw
+                && outcome.refusal().isEmpty()) {
+            withdrawal = withdraw.reason();
         }
     }
 
+    private String afterWithdrawal(String reason) {
+        return withdrawal.isEmpty()
+                ? reason
+                : "the last attempt was withdrawn, because " + withdrawal + ". Now " + reason;
+    }
+
     /** Returns null if no member is evicted or due. */
-    public @Nullable EvictionStatus status(KnownCluster cluster) {
-        EvictionStatus status = rules(cluster).status();
+    public @Nullable EvictionStatus status(KnownCluster cluster, KnownStorage storage) {
+        EvictionStatus status = rules(cluster, storage).status();
         return status != null && status.waitingFor().isEmpty()
                 ? new EvictionStatus(status.member(), status.stage(), obstacle)
                 : status;
     }
 
-    private EvictionRules rules(KnownCluster cluster) {
-        return new EvictionRules(self, cluster, timers, timings);
+    private EvictionRules rules(KnownCluster cluster, KnownStorage storage) {
+        return new EvictionRules(self, cluster, storage, timers, timings);
     }
 }

@@ -8,22 +8,24 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Measures for how long each node has been down, or up without a restart. All timers start again when a ring change
- * begins or ends, so that an eviction that was cancelled is not proposed again at once.
+ * Measures for how long each node has been down, or up without a restart. The timers on which the members act
+ * start again when a ring change begins or ends, so that an eviction that was cancelled is not proposed again at once.
  */
 final class LivenessTimers {
     private record Spell(boolean isDown, long bootId, long sinceNanos) {}
 
     private final SortedMap<NodeId, Spell> spells = new TreeMap<>();
-    private long epoch;
+    private long epoch = -1;
+    private long epochNanos;
     private long nowNanos;
 
     void observe(KnownCluster cluster, long atNanos) {
         nowNanos = atNanos;
         if (cluster.topology().epoch() != epoch) {
             epoch = cluster.topology().epoch();
-            spells.clear();
+            epochNanos = atNanos;
         }
+        spells.keySet().retainAll(cluster.topology().membersAndEvicted());
         for (NodeId node : cluster.topology().membersAndEvicted()) {
             long bootId = cluster.records().get(node) instanceof MemberDescriptor record ? record.bootId() : 0;
             spells.merge(
@@ -37,11 +39,18 @@ final class LivenessTimers {
         return spells.get(node) instanceof Spell spell && spell.isDown && hasLasted(spell, period);
     }
 
+    /** As {@link #hasBeenDown}, but regardless of ring changes. */
+    boolean hasBeenAway(NodeId node, Duration period) {
+        return spells.get(node) instanceof Spell spell
+                && spell.isDown
+                && nowNanos - spell.sinceNanos >= period.toNanos();
+    }
+
     boolean hasBeenUp(NodeId node, Duration period) {
         return spells.get(node) instanceof Spell spell && !spell.isDown && hasLasted(spell, period);
     }
 
     private boolean hasLasted(Spell spell, Duration period) {
-        return nowNanos - spell.sinceNanos >= period.toNanos();
+        return nowNanos - Math.max(spell.sinceNanos, epochNanos) >= period.toNanos();
     }
 }

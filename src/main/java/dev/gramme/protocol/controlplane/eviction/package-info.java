@@ -8,7 +8,7 @@
  *
  * <p>The lowest running member proposes. It first polls all members of the next ring, so one side of a network
  * partition can't evict a member of the other, unless that member is alone there. Any member withdraws an eviction
- * whose member returns in time. While all members are up, nothing is sent.
+ * whose member returns in time, and an automatic one that can't finish. While all members are up, nothing is sent.
  */
 @NullMarked
 package dev.gramme.protocol.controlplane.eviction;

@@ -37,6 +37,11 @@ public record KnownCluster(
         return liveness.getOrDefault(id, Liveness.DOWN).state() == Liveness.State.DOWN;
     }
 
+    /** Whether the node has said that its disk takes no writes. */
+    public boolean isFull(NodeId id) {
+        return records.get(id) instanceof MemberDescriptor record && !record.writable();
+    }
+
     /** Whether the node runs a version that answers no polls. */
     boolean isOlder(NodeId id) {
         MemberDescriptor record = records.get(id);

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.controlplane.follow;
 
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import java.util.List;
@@ -24,6 +23,6 @@ public sealed interface RingStep {
     /** Start these joins, leaves and changes of zones and of N, as if an operator had committed them. */
     record Commit(ClusterCommand.Follow command) implements RingStep {}
 
-    /** Cancel the change in progress, because it adds these pods, which are no longer wanted. */
-    record Withdraw(List<NodeId> joining) implements RingStep {}
+    /** Withdraw the change in progress, because it adds pods that are no longer wanted. */
+    record Withdraw(ClusterCommand.Withdraw command) implements RingStep {}
 }

@@ -4,8 +4,10 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.message.PodStatus;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -53,7 +55,10 @@ final class UnwantedJoins {
             return new RingStep.Blocked("not all members read the size " + situation.size() + ". Check their --follow");
         }
         return !members.isEmpty() && members.firstKey().equals(situation.self())
-                ? new RingStep.Withdraw(joining)
+                ? new RingStep.Withdraw(new ClusterCommand.Withdraw(
+                        Objects.requireNonNull(situation.topology().proposal()).id(),
+                        "the size no longer includes " + joining,
+                        joining))
                 : RingStep.NONE;
     }
 }

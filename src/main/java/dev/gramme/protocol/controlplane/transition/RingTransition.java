@@ -47,6 +47,8 @@ public final class RingTransition {
     private boolean isReadingNew;
 
     private boolean isLockAssumed;
+    /** The proposal for which this node does not become RECEIVED yet, so that no member can lock it. */
+    private Proposal.@Nullable Id heldBack;
     /** Grows whenever requests must go to other owners than before. */
     private long epoch = 1;
 
@@ -185,7 +187,8 @@ public final class RingTransition {
         while (current != null
                 && !current.isWithdrawal()
                 && topology.requiredMembers().contains(self)) {
-            TransitionRules.Work work = new TransitionRules.Work(isCaughtUp(), hasReceivedAll());
+            TransitionRules.Work work =
+                    new TransitionRules.Work(isCaughtUp(), hasReceivedAll() && !isHeldBack(current));
             Phase leastPhase = rules.leastPhase(current, topology.requiredMembers(), progressOfAll);
             TransitionRules.Step step = rules.next(phase, isTransferring, isReadingNew, work, leastPhase);
             if (step == TransitionRules.Step.WAIT) {
@@ -194,6 +197,15 @@ public final class RingTransition {
             take(step, current);
             current = proposal;
         }
+    }
+
+    /** Keeps all members from locking this proposal; null to hold none back. */
+    public void holdBack(Proposal.@Nullable Id change) {
+        heldBack = change;
+    }
+
+    private boolean isHeldBack(Proposal current) {
+        return heldBack != null && heldBack.equals(current.id());
     }
 
     private void take(TransitionRules.Step step, Proposal current) {

@@ -7,11 +7,12 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The staged changes, at most one for each node. They apply to one version of the settled ring, and are dropped when
- * another takes effect.
+ * another takes effect, unless no operator has committed that one.
  *
  * <p>Changes can be staged at any node, and gossip spreads them. Each gets a number above all that its node has seen.
  * Of two changes for the same node, the higher number wins, and the other fields break ties, so all members reach the
@@ -67,9 +68,39 @@ public final class StagedChanges {
      * was anything to cancel.
      */
     public boolean cancel() {
-        List<StagedChange> wanted = wanted();
+        return cancel(change -> true);
+    }
+
+    /** The same for some of the changes. */
+    public boolean cancel(Predicate<StagedChange> isVoid) {
+        List<StagedChange> wanted = wanted().stream().filter(isVoid).toList();
         wanted.forEach(change -> stage(StagedChange.Kind.NONE, change.node(), 0, null));
         return !wanted.isEmpty();
+    }
+
+    /**
+     * Returns the changes that remain to be done after an automatic change has led to the ring {@code next}, staged for
+     * that ring. Cancellations remain too, because a member that has missed one would bring its change back. Nodes
+     * outside the ring stage their joins again themselves.
+     */
+    public List<StagedChange> carriedOverTo(Ring next) {
+        return byNode.values().stream()
+                .filter(change -> next.lists(change.node()) || change.node().equals(StagedChange.CLUSTER))
+                .filter(change -> !isDone(change, next))
+                .map(change -> change.withBase(next.version()))
+                .toList();
+    }
+
+    private static boolean isDone(StagedChange change, Ring ring) {
+        return switch (change.kind()) {
+            case JOIN -> true;
+            case EVICT -> ring.isEvicted(change.node());
+            case ZONE ->
+                ring.members().containsKey(change.node())
+                        && ring.zoneOf(change.node()).equals(change.zone());
+            case REPLICAS -> ring.replicas() == change.replicas();
+            case NONE, LEAVE, REPLACE, REMOVE, WEIGHT -> false;
+        };
     }
 
     /** Another ring has settled, so changes that were staged for the one before no longer count. */

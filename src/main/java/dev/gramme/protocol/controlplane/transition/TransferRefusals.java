@@ -58,9 +58,8 @@ public final class TransferRefusals {
         }
         return refusal.status() == ReplicaStatus.INCOMPLETE
                 ? source + " may have lost some of partitions " + which
-                        + "it sends them once it has compared them with their other owners, which needs room on its"
-                        + " disk; if that takes long, this node asks all owners for what they hold, and each of them"
-                        + " must be up, even one that is being evicted"
+                        + "it sends them once it has compared them with all their other owners, even one that is being"
+                        + " evicted. These must be up, and " + source + " needs room on its disk"
                 : source + " can't read its store of partitions " + which + "see the log of " + source
                         + ", and repair its disk or restart it";
     }

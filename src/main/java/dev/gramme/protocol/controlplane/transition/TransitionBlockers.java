@@ -44,13 +44,28 @@ public final class TransitionBlockers {
                 .mapToInt(node -> reached(progressOfAll.get(node), proposal))
                 .min()
                 .orElse(0);
-        for (NodeId node : topology.requiredMembers()) {
-            if (reached(progressOfAll.get(node), proposal) == leastReached) {
+        List<NodeId> slowest = topology.requiredMembers().stream()
+                .filter(node -> reached(progressOfAll.get(node), proposal) == leastReached)
+                .toList();
+        for (NodeId node : slowest) {
+            if (slowest.size() == 1 || !waitsOnPurpose(node, proposal, progressOfAll.get(node), liveness.get(node))) {
                 lines.add(line(node, target.version(), leastReached, progressOfAll.get(node), liveness.get(node))
                         + wayOut(node, topology, liveness));
             }
         }
         return lines;
+    }
+
+    /** The proposer of an automatic change has its data, but says so only when all others have theirs. */
+    private static boolean waitsOnPurpose(
+            NodeId node, Proposal proposal, @Nullable TransitionProgress progress, @Nullable Liveness liveness) {
+        return node.equals(proposal.proposer())
+                && liveness != null
+                && liveness.state() != Liveness.State.DOWN
+                && progress != null
+                && proposal.id().equals(progress.proposal())
+                && progress.phase() == Phase.PREPARED
+                && progress.received() == progress.gained();
     }
 
     private static String wayOut(NodeId node, Topology topology, SortedMap<NodeId, Liveness> liveness) {

@@ -28,6 +28,7 @@ import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.membership.CompatibilityCheck;
 import dev.gramme.protocol.membership.Timings;
 import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.Message.StorageReport;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
@@ -153,7 +154,10 @@ class ClusterAdminTest {
     }
 
     private ClusterCommandOutcome ask(ClusterCommand command) {
-        ClusterCommandOutcome answer = agreement.administer(command, records, liveness);
+        SortedMap<NodeId, StorageReport> reports = new TreeMap<>();
+        records.keySet().forEach(id -> reports.put(id, StorageReport.UNKNOWN));
+        ClusterCommandOutcome answer =
+                agreement.administer(command, records, liveness, new KnownStorage(reports, new TreeMap<>()));
         agreement.membersChanged(records);
         carryOut();
         return answer;
@@ -478,7 +482,7 @@ class ClusterAdminTest {
         assertEquals(
                 "",
                 agreement
-                        .administer(new ClusterCommand.Cancel(), records, liveness)
+                        .administer(new ClusterCommand.Cancel(), records, liveness, KnownStorage.NONE)
                         .refusal());
         assertEquals("[]", waitingFor());
     }
@@ -487,7 +491,7 @@ class ClusterAdminTest {
     void a_failed_write_holds_the_phase_back_and_is_repeated() {
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
         RingPlan plan = plan();
-        agreement.administer(new ClusterCommand.Commit(plan.id()), records, liveness);
+        agreement.administer(new ClusterCommand.Commit(plan.id()), records, liveness, KnownStorage.NONE);
         ControlEffect.PersistTopology keep = requireTopologyToPersist(agreement);
         agreement.handle(new ControlEvent.TopologyPersisted(keep.sequence(), "the disk is full"), NOW);
         assertNull(topologyToPersist(agreement));

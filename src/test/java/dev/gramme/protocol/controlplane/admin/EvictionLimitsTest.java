@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
+import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class EvictionLimitsTest {
     private static final NodeId FIRST = new NodeId("n0");
+    private static final Remedies REMEDIES =
+            new Remedies(new Topology(1, ring(3, "aaa"), null, null, false, new BitSet(), false), FIRST::equals);
 
     private static Ring ring(int replicas, String zones) {
         return Claim.first(
@@ -24,9 +28,9 @@ class EvictionLimitsTest {
 
     @Test
     void a_member_that_is_a_local_quorum_by_itself_stays() {
-        assertThat(EvictionLimits.objection(ring(3, "aabbcc"), FIRST, List.of(), /* hasSites= */ true))
+        assertThat(EvictionLimits.objection(ring(3, "aabbcc"), FIRST, List.of(), /* hasSites= */ true, REMEDIES))
                 .isPresent();
-        assertThat(EvictionLimits.objection(ring(6, "aaaabbb"), FIRST, List.of(), /* hasSites= */ true))
+        assertThat(EvictionLimits.objection(ring(6, "aaaabbb"), FIRST, List.of(), /* hasSites= */ true, REMEDIES))
                 .isEmpty();
     }
 

@@ -64,9 +64,9 @@ class PlanWarningsTest {
         TreeSet<NodeId> removed = new TreeSet<>(List.of(new NodeId("n4")));
 
         List<String> warnings = PlanWarnings.ofAbsentMembers(
-                ring, ring, removed, node -> node.name().matches("n[12]"));
+                ring, ring, removed, node -> node.name().matches("n[12]"), node -> "start " + node);
 
-        assertThat(warnings).singleElement().asString().contains("needs every member", "remove --force n3");
+        assertThat(warnings).singleElement().asString().contains("needs every member", "start n3");
     }
 
     private static Ring sites(int rome, int oslo, int bern) {

@@ -275,7 +275,10 @@ class SizeFollowerTest implements SizeFollower.Out {
         proposeFourthPod();
         assertThat(after(1).ring()).isEqualTo(RingStep.NONE);
         liveness.put(PODS.pod(0), Liveness.DOWN);
-        assertThat(after(1).ring()).isEqualTo(new RingStep.Withdraw(List.of(PODS.pod(3))));
+        assertThat(after(1).ring())
+                .isInstanceOfSatisfying(
+                        RingStep.Withdraw.class,
+                        step -> assertThat(step.command().unstaged()).containsExactly(PODS.pod(3)));
         answers(2, 4, Stage.RUNNING, true);
         assertThat(after(1).ring()).isInstanceOf(RingStep.Blocked.class);
     }

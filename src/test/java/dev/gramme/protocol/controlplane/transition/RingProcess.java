@@ -12,6 +12,7 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.RingAgreement;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.KnownStorage;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.TransitionProgress;
@@ -115,7 +116,7 @@ public final class RingProcess {
     }
 
     public ClusterCommandOutcome execute(ClusterCommand command) {
-        ClusterCommandOutcome answer = agreement().administer(command, records, world.liveness());
+        ClusterCommandOutcome answer = agreement().administer(command, records, world.liveness(), KnownStorage.NONE);
         afterEvent();
         return answer;
     }

@@ -3,7 +3,6 @@ package dev.gramme.sim.faults.pods;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.follow.FollowDecision;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.follow.PodObservation;
@@ -214,8 +213,8 @@ public final class SimStatefulSet {
                     commit.command(),
                     outcome -> Optional.ofNullable(outcome.plan()).ifPresent(checker::committed));
         }
-        if (decision.ring() instanceof RingStep.Withdraw) {
-            process.administer(new ClusterCommand.Cancel(), process::note);
+        if (decision.ring() instanceof RingStep.Withdraw withdraw) {
+            process.administer(withdraw.command(), process::note);
         }
         if (decision.readyObstacle().isEmpty()) {
             mayBeReady.add(node.id());

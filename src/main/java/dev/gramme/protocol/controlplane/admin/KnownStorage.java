@@ -1,0 +1,75 @@
+package dev.gramme.protocol.controlplane.admin;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.Message.StorageReport;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The disks of the cluster, as this node knows them when it plans or supervises a ring change.
+ *
+ * @param reports the recent ones. Nodes before version 0.9 send none
+ * @param extraBytes what receivers need beyond the estimate, because they have run out of room in an earlier attempt
+ */
+public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<NodeId, Long> extraBytes) {
+    public static final KnownStorage NONE =
+            new KnownStorage(Collections.emptySortedMap(), Collections.emptySortedMap());
+
+    /**
+     * Returns what each member receives that gains partitions. A partition is as large as the largest copy that one of
+     * its owners reports. If none does, it is taken to be of average size.
+     */
+    public SortedMap<NodeId, Intake> intakes(Ring before, Ring after, SortedMap<NodeId, MemberDescriptor> records) {
+        long averageBytes = averageBytes(before, records);
+        SortedMap<NodeId, Intake> intakes = new TreeMap<>();
+        for (int partition = 0; partition < before.partitions(); partition++) {
+            long largestCopy = -1;
+            for (NodeId owner : before.owners(partition)) {
+                largestCopy = Math.max(largestCopy, heldBytes(owner, partition));
+            }
+            long bytes = largestCopy < 0 ? averageBytes : largestCopy;
+            for (NodeId owner : before.owners(partition)) {
+                intakes.merge(owner, new Intake(0, 0, 0, 0, bytes), Intake::plus);
+            }
+            for (NodeId owner : after.owners(partition)) {
+                if (!before.owns(owner, partition)) {
+                    long missing = bytes - Math.clamp(heldBytes(owner, partition), 0, bytes);
+                    intakes.merge(owner, new Intake(1, bytes, missing, missing, bytes), Intake::plus);
+                }
+            }
+        }
+        intakes.values().removeIf(intake -> intake.partitions() == 0);
+        return intakes;
+    }
+
+    /** Returns -1 if the node has not reported it. */
+    private long heldBytes(NodeId node, int partition) {
+        List<Long> sizes = reports.getOrDefault(node, StorageReport.UNKNOWN).partitionBytes();
+        return partition < sizes.size() ? sizes.get(partition) : -1;
+    }
+
+    private static long averageBytes(Ring ring, SortedMap<NodeId, MemberDescriptor> records) {
+        long bytes = 0;
+        long places = 0;
+        for (NodeId member : ring.memberIds()) {
+            if (records.get(member) instanceof MemberDescriptor record && record.storedBytes() > 0) {
+                bytes += record.storedBytes();
+                places += ring.ownedPartitions(member);
+            }
+        }
+        return places == 0 ? 0 : Math.ceilDiv(bytes, places);
+    }
+
+    /** Returns the members that have lost data of which {@code absent} may hold the last copy. */
+    public List<NodeId> rebuildingFrom(NodeId absent, Ring ring) {
+        return reports.keySet().stream()
+                .filter(node -> !node.equals(absent))
+                .filter(node -> reports.getOrDefault(node, StorageReport.UNKNOWN).incomplete().stream()
+                        .anyMatch(p -> p < ring.partitions() && ring.owns(node, p) && ring.owns(absent, p)))
+                .toList();
+    }
+}

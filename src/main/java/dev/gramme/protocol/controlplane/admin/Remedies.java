@@ -1,0 +1,28 @@
+package dev.gramme.protocol.controlplane.admin;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.RemovalAdvice;
+import dev.gramme.model.ring.Topology;
+import java.util.function.Predicate;
+
+/** Ends a refusal or a warning about a member that is away, by the rules of {@link RemovalAdvice}. */
+record Remedies(Topology topology, Predicate<NodeId> isDown) {
+    String startOrRemove(NodeId member) {
+        return "start " + member + RemovalAdvice.after(member, topology, isDown);
+    }
+
+    /** A replacement waits for any other member that is down, so it is advised only if there is none. */
+    String startOrReplace(NodeId member, String successor) {
+        boolean isAlone =
+                topology.requiredMembers().stream().noneMatch(other -> !other.equals(member) && isDown.test(other));
+        return isAlone && mayGoOnWithout(member)
+                ? "start " + member
+                        + ". If it is permanently gone, and not merely cut off, run `gramme cluster replace " + member
+                        + " " + successor + "` and `gramme cluster commit`"
+                : startOrRemove(member);
+    }
+
+    boolean mayGoOnWithout(NodeId member) {
+        return isDown.test(member) && RemovalAdvice.reachesMajority(topology, isDown);
+    }
+}
