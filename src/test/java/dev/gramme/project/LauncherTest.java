@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -192,6 +193,34 @@ class LauncherTest {
         assertEquals(0, gramme(command.split(" ")).status);
 
         assertThat(mavenArguments().getLast()).contains("-Dit.test=" + name);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_comparison_fetches_cassandra_only_if_it_is_measured() throws Exception {
+        assertEquals(0, gramme("compare", "--systems", "gramme", "--rate", "5").status);
+        assertThat(mavenArguments().getLast()).contains("-Dit.test=StoreComparison", "-Dgramme.compare.rate=5");
+        assertThat(mavenArguments().toString()).doesNotContain("cassandra");
+
+        variables.put("CASSANDRA_JAVA_HOME", fakeJdk("jdk17", "17.0.9").toString());
+        assertEquals(0, gramme("compare", "--systems", "cassandra").status);
+        assertThat(mavenArguments().toString())
+                .contains("cassandra-pom.xml", "cassandra-java=" + variables.get("CASSANDRA_JAVA_HOME"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--rate 0, needs a positive whole number",
+        "--seconds, needs a positive whole number",
+        "--systems riak, can't be 'riak'",
+        "--fast, is not expected"
+    })
+    void a_comparison_refuses_bad_options_before_it_builds(String options, String message) throws Exception {
+        Run run = gramme(("compare " + options).split(" "));
+
+        assertEquals(4, run.status);
+        assertThat(run.errors).contains(message, "Usage: ./gramme compare");
+        assertThat(temporary.resolve("maven-calls")).doesNotExist();
     }
 
     @Test
