@@ -34,7 +34,8 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>io.quarkus</groupId>
+        <!-- The core's BOM of this release refers to platform properties that Maven can't resolve. -->
+        <groupId>io.quarkus.platform</groupId>
         <artifactId>quarkus-bom</artifactId>
         <version>${quarkus.version}</version>
         <type>pom</type>

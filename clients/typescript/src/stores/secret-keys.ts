@@ -1,4 +1,4 @@
-// Whoever knows a session's id can take the session over, and the key of a cache entry may be a token too.
+// A session's id is enough to take the session over, and the key of a cache entry may be a token too.
 
 import type { Key } from "../arguments.js";
 import { GrammeError } from "../errors.js";

@@ -3,6 +3,7 @@
 from collections import deque
 from collections.abc import Mapping
 from dataclasses import is_dataclass
+from functools import lru_cache
 from typing import Any
 
 
@@ -27,11 +28,13 @@ def _writes_aliases(kind: Any) -> bool:
 
 
 def _written_name(name: str, field: Any, by_alias: bool) -> str:
-    return field.serialization_alias or name if by_alias else name
+    return (field.serialization_alias or name) if by_alias else name
 
 
 def _renamed(tree: Any, value: Any, by_alias: bool) -> Any:
     """Moves the fields of all models and dataclasses in `value` to where Pydantic looks for them."""
+    if not isinstance(tree, dict | list | tuple | deque):
+        return tree
     kind = type(value)
     if getattr(kind, "__pydantic_root_model__", False):
         return _renamed(tree, value.root, by_alias)
@@ -52,18 +55,25 @@ def _renamed(tree: Any, value: Any, by_alias: bool) -> Any:
 
 
 def _renamed_fields(tree: dict[str, Any], value: Any, by_alias: bool) -> dict[Any, Any]:
-    kind = type(value)
-    fields = kind.model_fields if hasattr(kind, "model_fields") else getattr(kind, "__pydantic_fields__", {})
-    config = getattr(kind, "model_config", None) or getattr(kind, "__pydantic_config__", {})
-    names = {_written_name(name, field, by_alias): name for name, field in fields.items()}
     renamed: dict[Any, Any] = {}
+    kind: type = type(value)
+    places = _places(kind, by_alias)
     for written, each in tree.items():
-        name = names.get(written, written)
-        # An extra field may have the name of a method, which is no container.
-        part = _renamed(each, getattr(value, name, None), by_alias) if isinstance(name, str) else each
-        paths = _read_paths(name, fields[name], config) if written in names else []
-        _place(renamed, paths[0] if paths and [written] not in paths else [written], part)
+        name, path = places.get(written) or (str(written), [written])
+        _place(renamed, path, _renamed(each, getattr(value, name, None), by_alias))
     return renamed
+
+
+@lru_cache(maxsize=1_024)
+def _places(kind: type, by_alias: bool) -> dict[str, tuple[str, list[str | int]]]:
+    """Maps the name that Pydantic writes to the field's own, and to its place. That is the written name if possible."""
+    fields = getattr(kind, "model_fields", None) or getattr(kind, "__pydantic_fields__", {})
+    config = getattr(kind, "model_config", None) or getattr(kind, "__pydantic_config__", {})
+    places: dict[str, tuple[str, list[str | int]]] = {}
+    for name, field in fields.items():
+        written, paths = _written_name(name, field, by_alias), _read_paths(name, field, config)
+        places[written] = (name, [written] if [written] in paths else paths[0])
+    return places
 
 
 def _read_paths(name: str, field: Any, config: Mapping[str, Any]) -> list[list[str | int]]:

@@ -24,7 +24,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
@@ -168,22 +167,21 @@ class SessionsTest {
     @CsvSource({"403", "503"})
     void an_id_reaches_neither_a_url_nor_an_exception(int status) throws IOException {
         List<String> urls = new CopyOnWriteArrayList<>();
-        AtomicBoolean isBroken = new AtomicBoolean();
         HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         node.createContext("/", exchange -> {
             urls.add(exchange.getRequestURI().toString());
-            byte[] body = ("{\"title\":\"No\",\"detail\":\"not sessions/" + id + "\"}").getBytes(UTF_8);
-            exchange.sendResponseHeaders(isBroken.get() ? status : 200, body.length);
+            boolean isSetup = !exchange.getRequestURI().getPath().matches("/v1/(batch|kv/.*)");
+            String problem = "{\"title\":\"No\",\"detail\":\"not sessions/" + id + "\"}";
+            byte[] body = (isSetup ? "{}" : problem).getBytes(UTF_8);
+            exchange.getResponseHeaders().add("Retry-After", "60");
+            exchange.sendResponseHeaders(isSetup ? 200 : status, body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
         });
         node.start();
-        try (Gramme gramme = Gramme.builder(
-                        "http://127.0.0.1:" + node.getAddress().getPort())
-                .timeout(Duration.ofSeconds(1))
-                .connect()) {
+        try (Gramme gramme =
+                Gramme.connect("http://127.0.0.1:" + node.getAddress().getPort())) {
             GrammeSessionRepository sessions = repository(gramme);
-            isBroken.set(true);
             slow.setAttribute("a", 1);
             List<ThrowingCallable> calls =
                     List.of(() -> sessions.findById(id), () -> sessions.save(slow), () -> sessions.deleteById(id));

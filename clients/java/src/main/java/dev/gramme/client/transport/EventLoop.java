@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class EventLoop {
     private static final long MILLI = 1_000_000;
 
-    /** The longest sleep after a response. No hedge is due sooner, so the next call's timers need not wake the thread. */
+    /** The longest sleep after a response. No hedge is due sooner, so the next call need not wake the thread. */
     private static final long LINGER_NANOS = 10 * MILLI;
 
     private static final int BUFFER_BYTES = 64 << 10;
