@@ -19,15 +19,28 @@ public final class TableFlag {
                             + " does, but only --table lets a command change a table.")
     private @Nullable Boolean isTable;
 
+    private boolean isTableHidden;
+
     public NamedBucket forReading(String name, RestClient nodes) {
         return forReading(name, nodes, RestClient.DEFAULT_PATIENCE);
     }
 
     public NamedBucket forReading(String name, RestClient nodes, Duration patience) {
         if (isTable == null) {
-            return NamedBucket.of(name, nodes, patience);
+            return NamedBucket.of(name, nodes, patience, () -> hidesTable(name));
         }
         return isTable ? NamedBucket.requireTable(name, nodes) : new NamedBucket(name, null);
+    }
+
+    private void hidesTable(String name) {
+        isTableHidden = true;
+        System.err.println("gramme: warning: using the bucket " + name + ", but a table has this name too. Add --table"
+                + " for the table, or --no-table for the bucket");
+    }
+
+    /** Whether a table would have been taken for the name of this bucket, if there were one. */
+    public boolean foundNoTable(NamedBucket found) {
+        return isTable == null && !isTableHidden && found.table() == null;
     }
 
     /** Earlier versions changed an empty bucket instead, so an old script must not begin to change the table. */

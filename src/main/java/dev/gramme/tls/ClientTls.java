@@ -14,6 +14,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,22 @@ public final class ClientTls {
                 authorities == null ? null : trusting(authorities));
     }
 
+    /**
+     * Returns a context that trusts the CAs in a file, besides those that Java trusts.
+     *
+     * @throws BadCertificateException if the file can't be used
+     */
+    public static SSLContext alsoTrusting(Path authorities) {
+        try {
+            TrustManagerFactory usual = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            usual.init((KeyStore) null);
+            X509Certificate[] others = ((X509TrustManager) usual.getTrustManagers()[0]).getAcceptedIssuers();
+            return withManagers(null, trusting(authorities, others));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has TLS", e);
+        }
+    }
+
     static SSLContext withManagers(KeyManager @Nullable [] keys, TrustManager @Nullable [] trust) {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
@@ -46,10 +63,13 @@ public final class ClientTls {
         }
     }
 
-    private static TrustManager[] trusting(Path authorities) {
+    private static TrustManager[] trusting(Path authorities, X509Certificate... others) {
         try {
             KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
             store.load(null, null);
+            for (X509Certificate other : others) {
+                store.setCertificateEntry("ca-" + store.size(), other);
+            }
             for (X509Certificate authority : Credentials.atLeastOne(authorities, Files.readAllBytes(authorities))) {
                 store.setCertificateEntry("ca-" + store.size(), authority);
             }

@@ -45,7 +45,7 @@ final class ArchitectureRules {
 
     /** The pure packages that may read JSON in memory. */
     private static final List<String> JSON_READERS =
-            List.of("model.json", "model.document", "model.table", "model.item", "protocol.index");
+            List.of("model.json", "model.document", "model.table", "model.item", "protocol.index", "protocol.watch");
 
     /** The classes of {@code java.io} that Jackson needs to read and write in memory. */
     private static final List<Class<?>> JSON_STREAMS =
@@ -79,6 +79,7 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("paging", "index"));
         rules.add(stateMachineUses("query", "paging", "index", "table"));
         rules.add(stateMachineUses("changes", "outbox"));
+        rules.add(stateMachineUses("watch", "changes"));
         rules.add(usesOnly("protocol.migration", List.of("model")));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));
         rules.add(stateMachineUses("strong", "coordinator", "replica", "compat"));

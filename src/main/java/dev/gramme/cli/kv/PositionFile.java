@@ -1,6 +1,7 @@
 package dev.gramme.cli.kv;
 
 import dev.gramme.protocol.changes.Position;
+import dev.gramme.protocol.watch.ShardReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,11 +47,7 @@ final class PositionFile {
 
     static boolean isValid(String bucket, String positions) {
         return Stream.of(positions.split(",", -1))
-                .allMatch(each -> isKeyword(each) || Position.parse(bucket, each) != null);
-    }
-
-    static boolean isKeyword(String position) {
-        return position.equals("now") || position.equals("start");
+                .allMatch(each -> ShardReader.isKeyword(each) || Position.parse(bucket, each) != null);
     }
 
     String advice(String problem) {
@@ -60,11 +56,11 @@ final class PositionFile {
     }
 
     /** Without the fsync, a crash could leave an empty file. */
-    void save(List<String> positions) throws IOException {
+    void save(String positions) throws IOException {
         Path next = path.resolveSibling(path.getFileName() + ".new");
         Files.writeString(
                 next,
-                String.join(",", positions) + '\n',
+                positions + '\n',
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.DSYNC);

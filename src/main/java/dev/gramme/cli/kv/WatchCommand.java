@@ -1,36 +1,27 @@
 package dev.gramme.cli.kv;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.api.ChangeList;
 import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Subcommand;
 import dev.gramme.cli.TableFlag;
-import dev.gramme.cli.kv.ShardReader.Page;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.changes.Position;
+import dev.gramme.protocol.watch.IncompleteAnswerException;
+import dev.gramme.protocol.watch.ShardReader;
+import dev.gramme.protocol.watch.StreamApi;
+import dev.gramme.protocol.watch.Watcher;
+import dev.gramme.protocol.watch.Watcher.Outcome;
 import dev.gramme.tools.rest.LeasedPosition;
 import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.Retries;
 import dev.gramme.tools.table.NamedBucket;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionService;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorCompletionService;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,10 +29,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code gramme watch}: delivers the change stream of a bucket or table. A stream has one or more shards, each with its
- * own order and its own position. A virtual thread long-polls each shard, while the main thread delivers the events and
- * then saves the positions ({@link PositionFile}, {@link LeasedPosition}). So after a crash an event may be repeated,
- * but is not skipped.
+ * {@code gramme watch}: delivers the change stream of a bucket or table. It finds the first position of each shard,
+ * gives a {@link Watcher} a place to save them ({@link PositionFile}, {@link LeasedPosition}), and puts its outcome into
+ * words.
  */
 @Command(
         name = "watch",
@@ -67,12 +57,13 @@ public final class WatchCommand extends Subcommand {
     @Parameters(index = "0", paramLabel = "BUCKET", description = TableFlag.NAME_HELP)
     private String bucket = "";
 
+    /** The last one counts, so that the flags which an error suggests can be appended to any command. */
     @Option(
             names = "--after",
             paramLabel = "POSITION",
             description = "Where to begin: now (the default), start for the changes of the last day, or the position"
                     + " of an event. With several shards, one position for each, separated by commas.")
-    private String after = "now";
+    private List<String> givenAfter = new ArrayList<>();
 
     @Option(
             names = "--resume",
@@ -109,11 +100,14 @@ public final class WatchCommand extends Subcommand {
     @Option(names = "--restart", description = "Begin at --after even if a position is saved.")
     private boolean restart;
 
+    private final StopSignal stop = new StopSignal();
+    private String after = "now";
     private NamedBucket source = new NamedBucket("", null);
     private @Nullable LeasedPosition leased;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        after = givenAfter.isEmpty() ? after : givenAfter.getLast();
         checkFlags();
         source = tableFlag.forReading(bucket, restClient);
         bucket = source.bucket();
@@ -122,22 +116,18 @@ public final class WatchCommand extends Subcommand {
             name = "post-"
                     + HexFormat.of().formatHex(Bytes.utf8(post.url).sha256().array(), 0, Long.BYTES);
         }
-        leased = name == null
-                ? null
-                : LeasedPosition.acquire(restClient, POSITIONS, bucket + '/' + name, Retries.FOREVER);
-        ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
-        try {
-            List<String> positions = firstPositions();
-            save(positions);
-            follow(new ExecutorCompletionService<>(readers), positions);
-            return ExitStatus.OK;
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException cause ? cause : new IllegalStateException(e);
-        } finally {
-            readers.shutdownNow();
-            post.close();
-            if (leased != null) {
-                leased.release();
+        try (stop;
+                HttpHandler handler =
+                        post.url == null ? null : new HttpHandler(post.request(), restClient.authorities(), stop)) {
+            Watcher.Sink sink = handler == null ? localSink() : post.delivery(handler, source, this::goesOn);
+            if (name != null) {
+                leased = LeasedPosition.acquire(restClient, POSITIONS, bucket + '/' + name, Retries.FOREVER);
+                stop.listen();
+            }
+            try {
+                return report(follow(sink));
+            } finally {
+                leaveLease(sink);
             }
         }
     }
@@ -154,43 +144,51 @@ public final class WatchCommand extends Subcommand {
         require(conflict == null, String.valueOf(conflict));
     }
 
-    /** Keeps one request in flight for each shard, until {@code --count} is reached or the output is closed. */
-    private void follow(CompletionService<Page> pages, List<String> positions)
-            throws IOException, InterruptedException, ExecutionException {
-        ShardReader reader = new ShardReader(restClient, source, post.url == null, adviceIfGone());
-        for (int shard = 0; shard < positions.size(); shard++) {
-            pages.submit(next(reader, shard, positions.get(shard)));
+    private Watcher.Sink localSink() {
+        if (command == null) {
+            return LocalSinks.printing(this::checkLease);
         }
-        int openShards = positions.size();
-        while (count > 0) {
-            Future<Page> next = pages.poll(1, TimeUnit.SECONDS);
-            checkLease();
-            if (command == null && post.url == null && OutputPipe.hasLostReader()) {
-                break;
-            }
-            if (next == null) {
-                continue;
-            }
-            Page page = next.get();
-            List<WatchedEvent> events = page.events().stream().limit(count).toList();
-            count -= events.size();
-            if (!deliver(events, page.shard(), positions) || count == 0) {
-                break;
-            }
-            // A table's page may end with writes that changed nothing, and so have no events.
-            if (!positions.set(page.shard(), page.next()).equals(page.next()) && events.isEmpty()) {
-                save(positions);
-            }
-            if (!(page.end() instanceof String end)) {
-                pages.submit(next(reader, page.shard(), page.next()));
-            } else if (--openShards == 0) {
-                throw new RestClient.RequestFailedException(end, false);
-            }
+        return LocalSinks.executing(
+                command,
+                resume == null && name == null
+                        ? "Use --resume to continue after a failure"
+                        : "The next run repeats that event");
+    }
+
+    private Outcome follow(Watcher.Sink sink) throws IOException {
+        NodeStreamApi api = new NodeStreamApi(restClient, source);
+        ShardReader reader = new ShardReader(api, bucket, source.table(), post.url == null);
+        List<String> positions = firstPositions(api, reader);
+        try (WatchHost host = new WatchHost(reader, this::save, this::goesOn, command == null && post.url == null)) {
+            return new Watcher(host, reader, sink, positions, count).run();
         }
     }
 
-    private static Callable<Page> next(ShardReader reader, int shard, String position) {
-        return () -> reader.read(shard, position);
+    private int report(Outcome outcome) throws IOException {
+        return switch (outcome) {
+            case Outcome.Stopped stopped -> ExitStatus.OK;
+            case Outcome.Undelivered stuck ->
+                throw new IOException(stuck.failure().getMessage() + advice(stuck));
+            case Outcome.Gone gone -> throw new IOException(gone.reason() + advice(gone));
+        };
+    }
+
+    private static String advice(Outcome.Undelivered stuck) {
+        String id = stuck.event().id();
+        return stuck.failure().isRefusal()
+                ? "\nThe handler got event " + id
+                        + " alone, and the next run repeats it. If the handler works for other"
+                        + " events and can do without this one, skip it: run once with --restart --after "
+                        + stuck.after()
+                : "\nNo event was refused. Check the handler, and run this command again. It continues with event " + id
+                        + ", which ends at the position " + stuck.after();
+    }
+
+    private String advice(Outcome.Gone gone) {
+        return gone.after().equals(ShardReader.START)
+                ? adviceIfGone()
+                : "\nTo continue with the last day's changes of this shard, run once with --restart --after "
+                        + gone.after();
     }
 
     private String adviceIfGone() {
@@ -217,41 +215,41 @@ public final class WatchCommand extends Subcommand {
                 : Objects.requireNonNullElse(new PositionFile(resume).read(bucket), after);
     }
 
-    private List<String> firstPositions() throws IOException {
+    private List<String> firstPositions(NodeStreamApi api, ShardReader reader) throws IOException {
         String first = savedOrGiven();
-        if (PositionFile.isKeyword(first)
+        if (ShardReader.isKeyword(first)
                 && source.table() instanceof Table table
                 && table.streamView().isEmpty()) {
             throw new IOException(source.text() + " has no stream. Enable one with UpdateTable's StreamSpecification");
         }
         int shards = Objects.requireNonNullElse(restClient.bucket(bucket).shards(), 1);
-        List<String> positions = new ArrayList<>(
-                PositionFile.isKeyword(first) ? Collections.nCopies(shards, first) : List.of(first.split(",")));
-        for (int shard = 0; shard < positions.size(); shard++) {
-            if (PositionFile.isKeyword(positions.get(shard))) {
-                JsonNode page = restClient.get(path(positions.get(shard)) + "&limit=0&shard=" + shard, JsonNode.class);
-                positions.set(shard, page.path("next").asText());
-            }
+        List<String> positions;
+        try {
+            positions = reader.resolve(first, shards);
+        } catch (StreamApi.GoneException noStream) {
+            throw new IOException(noStream.getMessage() + adviceIfNoTable(), noStream);
+        } catch (IncompleteAnswerException e) {
+            throw new IOException(e.getMessage(), e);
         }
-        long covered = positions.stream()
-                .map(each ->
-                        Objects.requireNonNull(Position.parse(bucket, each)).shard())
-                .distinct()
-                .count();
+        long covered = positions.stream().map(reader::shardOf).distinct().count();
         if (covered < shards) {
-            reportMissingShards(positions.getFirst(), covered, shards);
+            reportMissingShards(covered, api.shardsOf(positions.getFirst()), shards);
         }
         return positions;
     }
 
+    /** Enabling the bucket's stream would hide a table that is created later. */
+    private String adviceIfNoTable() {
+        return tableFlag.foundNoTable(source)
+                ? "\nThere is no table " + bucket
+                        + " either that you may read. If you mean a table, create it first, and"
+                        + " leave the bucket as it is"
+                : "";
+    }
+
     /** The user may choose some shards with --after. A position of an ended stream may also have fewer. */
-    private void reportMissingShards(String position, long covered, int present) throws IOException {
-        long shards = restClient
-                .send(path(position) + "&limit=0", ShardReader.PATIENCE, get -> get)
-                .headers()
-                .firstValueAsLong(ChangeList.SHARDS_HEADER)
-                .orElse(0);
-        if (resume != null && covered < shards && PositionFile.isKeyword(after)) {
+    private void reportMissingShards(long covered, long shards, int present) throws IOException {
+        if (resume != null && covered < shards && ShardReader.isKeyword(after)) {
             throw new IOException(
                     new PositionFile(resume).advice("covers only " + covered + " of " + shards + " shards"));
         }
@@ -260,51 +258,9 @@ public final class WatchCommand extends Subcommand {
         }
     }
 
-    private String path(String position) {
-        return ShardReader.path(bucket, position);
-    }
-
-    /** Returns false if the output takes no more, as when a reader such as head has seen enough. */
-    private boolean deliver(List<WatchedEvent> events, int shard, List<String> positions)
-            throws IOException, InterruptedException {
-        if (post.url != null) {
-            postAll(events, shard, positions);
-            return true;
-        }
-        for (WatchedEvent event : events) {
-            checkLease();
-            positions.set(shard, event.position());
-            if (command == null) {
-                write(event, System.out);
-            } else {
-                run(command, event);
-                save(positions);
-            }
-        }
-        if (System.out.checkError()) {
-            return false;
-        }
-        if (command == null && !events.isEmpty()) {
-            save(positions);
-        }
-        return true;
-    }
-
-    private void postAll(List<WatchedEvent> events, int shard, List<String> positions) throws IOException {
-        for (int done = 0; done < events.size(); ) {
-            try {
-                done += post.deliverSome(source, events.subList(done, events.size()), this::checkLease);
-            } catch (RestClient.RequestFailedException e) {
-                positions.set(shard, events.get(done).position());
-                throw new IOException(
-                        e.getMessage() + "\nThe next run repeats the batch that begins with event "
-                                + events.get(done).id() + ". To skip that event, run once with --restart --after "
-                                + String.join(",", positions),
-                        e);
-            }
-            positions.set(shard, events.get(done - 1).position());
-            save(positions);
-        }
+    private boolean goesOn() {
+        checkLease();
+        return !stop.isRequested();
     }
 
     private void checkLease() {
@@ -313,35 +269,26 @@ public final class WatchCommand extends Subcommand {
         }
     }
 
-    private static void write(WatchedEvent event, PrintStream out) {
-        out.writeBytes(event.line().array());
-        out.write('\n');
-    }
-
-    private void run(String script, WatchedEvent event) throws IOException, InterruptedException {
-        Process shell = new ProcessBuilder("sh", "-c", script)
-                .redirectOutput(ProcessBuilder.Redirect.INHERIT)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        // A command need not read its input, so only its exit status counts.
-        try (PrintStream input = new PrintStream(shell.getOutputStream(), false, StandardCharsets.UTF_8)) {
-            write(event, input);
+    private void leaveLease(Watcher.Sink sink) throws InterruptedException {
+        if (leased == null) {
+            return;
         }
-        int status = shell.waitFor();
-        if (status != 0) {
-            throw new IOException(
-                    "the --exec command exited with status " + status + " for the event at " + event.position()
-                            + (resume == null && name == null
-                                    ? ". Use --resume to continue after a failure"
-                                    : ". The next run repeats that event"));
+        if (sink.isInFlight()) {
+            leased.close();
+        } else {
+            leased.release();
         }
     }
 
-    private void save(List<String> positions) throws IOException {
-        if (resume != null) {
-            new PositionFile(resume).save(positions);
-        } else if (leased != null) {
-            leased.save(String.join(",", positions));
+    private void save(String positions) {
+        if (leased != null) {
+            leased.save(positions);
+        } else if (resume != null) {
+            try {
+                new PositionFile(resume).save(positions);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 }

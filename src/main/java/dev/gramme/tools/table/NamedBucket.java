@@ -36,17 +36,24 @@ public record NamedBucket(String bucket, @Nullable Table table) {
      * Returns the table of this name, unless there is none or a bucket of this name has values or properties.
      *
      * @param patience how long to wait for each node
+     * @param ifBoth runs if such a bucket hides a table
      * @throws RequestFailedException if that can't be found out
      */
-    public static NamedBucket of(String name, RestClient nodes, Duration patience) {
+    public static NamedBucket of(String name, RestClient nodes, Duration patience, Runnable ifBoth) {
         NamedBucket found = lookUp(name, nodes, patience, () -> null);
-        return found == null || isBucket(name, nodes) ? new NamedBucket(name, null) : found;
+        if (found != null) {
+            if (!isBucket(name, nodes)) {
+                return found;
+            }
+            ifBoth.run();
+        }
+        return new NamedBucket(name, null);
     }
 
     /** Whether a name that the user has called a bucket is certainly that of a table instead. */
     public static boolean isOnlyTable(String name, RestClient nodes) {
         try {
-            return of(name, nodes, RestClient.DEFAULT_PATIENCE).table != null;
+            return of(name, nodes, RestClient.DEFAULT_PATIENCE, () -> {}).table != null;
         } catch (RequestFailedException unknown) {
             return false;
         }

@@ -8,6 +8,8 @@ import com.amazonaws.services.lambda.runtime.events.StreamsEventResponse;
 import com.amazonaws.services.lambda.runtime.serialization.events.LambdaEventSerializers;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
@@ -19,10 +21,15 @@ import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.changes.Position;
+import dev.gramme.protocol.changes.SequenceNumbers;
+import dev.gramme.tls.Issuer;
 import dev.gramme.tools.rest.Retries;
 import dev.gramme.tools.table.TableClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +38,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -149,6 +158,10 @@ class TableCommandsTest {
 
         assertThat(out("ls both")).isEmpty();
         assertThat(out("ls both --table")).hasLineCount(3);
+        for (String command : List.of("ls both", "watch both --count 0")) {
+            assertThat(run(command, 0).err()).contains("a table has this name too", "--table");
+            assertThat(run(command + " --no-table", 0).err()).isEmpty();
+        }
     }
 
     @Test
@@ -286,6 +299,94 @@ class TableCommandsTest {
                             .at("/changes/0/json")
                             .asInt())
                     .containsExactly(1, 666, 666, 3);
+        }
+    }
+
+    @Test
+    void a_name_without_a_stream_may_be_that_of_a_missing_table() {
+        assertThat(run("watch unborn", 4).err()).contains("gramme bucket set", "no table unborn");
+        assertThat(run("watch unborn --no-table", 4).err()).doesNotContain("no table");
+    }
+
+    @Test
+    void following_the_advice_skips_only_the_record_that_fails_its_batch() throws IOException {
+        create("strict");
+        call("DeleteItem", "strict", "{'Key':" + item(1) + "}");
+        call("PutItem", "strict", "{'Item':" + item(4) + "}");
+        Set<String> handled = ConcurrentHashMap.newKeySet();
+        try (FakeNode handler = new FakeNode().answering(asked -> {
+            JsonNode records = StoredItems.parse(Bytes.utf8(asked.body())).path("Records");
+            if (asked.body().contains("REMOVE")) {
+                return Reply.json("{\"errorType\":\"KeyError\"}");
+            }
+            records.forEach(
+                    each -> handled.add(each.at("/dynamodb/NewImage/n/N").asText()));
+            return Reply.json("null");
+        })) {
+            String watch = "watch strict --after start --give-up 0 --post " + handler.url();
+            String advice = run(watch, 4).err();
+            out(watch + " --count " + (4 - handled.size()) + " "
+                    + advice.substring(advice.indexOf("--restart")).strip());
+        }
+        assertThat(handled).containsExactlyInAnyOrder("1", "2", "3", "4");
+    }
+
+    @Test
+    void an_outage_of_the_handler_brings_no_advice_to_skip() throws IOException {
+        create("waiting");
+        for (Reply outage : List.of(Reply.of(503, ""), Reply.of(401, ""), Reply.lost())) {
+            try (FakeNode handler = new FakeNode().answering(outage)) {
+                assertThat(run("watch waiting --after start --give-up 0 --post " + handler.url(), 4)
+                                .err())
+                        .contains("Check the handler")
+                        .doesNotContain("--restart");
+            }
+        }
+    }
+
+    @Test
+    void a_table_saves_the_position_behind_a_finished_page_and_continues_one_inside_it(@TempDir Path directory)
+            throws IOException {
+        create("paged");
+        Path file = directory.resolve("position");
+        String watch = "watch paged --after start --resume " + file;
+        JsonNode last = StoredItems.parse(
+                Bytes.utf8(out(watch + " --count 3").lines().toList().getLast()));
+        Position behind = Position.parse("any", last.path("position").asText());
+        Position at = SequenceNumbers.parse(
+                behind.shard(), last.at("/dynamodb/SequenceNumber").asText());
+
+        // A position in the record's own page would expire with that page.
+        assertThat(behind).isEqualTo(new Position(at.shard(), at.page() + 1, 0, at.stamp()));
+        assertThat(file).content().contains(behind.text());
+
+        Position ofVersion08 = new Position(at.shard(), at.page(), at.index() + 1, at.stamp());
+        Files.writeString(file, Files.readString(file).replace(behind.text(), ofVersion08.text()));
+        call("DeleteItem", "paged", "{'Key':" + item(3) + "}");
+        assertThat(out(watch + " --count 1")).contains("REMOVE");
+    }
+
+    @Test
+    void a_handler_with_a_private_ca_is_trusted_with_the_flag_that_the_error_names(@TempDir Path directory)
+            throws IOException {
+        create("secure");
+        Path ca = directory.resolve("ca.crt");
+        HttpsServer handler = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        handler.setHttpsConfigurator(new HttpsConfigurator(new Issuer().server(ca)));
+        handler.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getRequestBody().readAllBytes();
+                exchange.sendResponseHeaders(204, -1);
+            }
+        });
+        handler.start();
+        try {
+            String watch = "watch secure --after start --count 3 --give-up 0 --post https://127.0.0.1:"
+                    + handler.getAddress().getPort();
+            assertThat(run(watch, 4).err()).contains("--ca").doesNotContain("--restart");
+            out(watch + " --ca " + ca);
+        } finally {
+            handler.stop(0);
         }
     }
 }

@@ -159,6 +159,14 @@ class LiveMigrationIT {
                             .at("/Records/0/dynamodb/NewImage/version/S")
                             .asText())
                     .containsExactly("0", "1", "2", "3");
+
+            Process terminated = begin(watch);
+            until(terminated, () -> log(terminated).contains("continues at"));
+            terminated.destroy();
+            terminated.waitFor();
+            Process successor = begin(watch);
+            until(successor, () -> log(successor).contains("continues at"));
+            assertThat(log(successor)).as("SIGTERM releases the lease").doesNotContain("another copy");
         }
     }
 

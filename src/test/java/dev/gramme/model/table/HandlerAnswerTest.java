@@ -22,6 +22,20 @@ class HandlerAnswerTest {
         0 | 200 | {"batchItemFailures":[{"item
         0 | 200 | {"errorMessage":"division by zero","errorType":"ZeroDivisionError"}
         0 | 200 | Task timed out after 3.00 seconds
+        1 | 200 | {"BatchItemFailures":[{"ItemIdentifier":"b"}]}
+        1 | 200 | {"batch_item_failures":[{"item_identifier":"c"},{"item_identifier":"b"}]}
+        1 | 200 | {"batchItemFailure":[{"itemIdentifier":"b"}]}
+        1 | 200 | {"batchItemFailures":[],"BatchItemFailures":[{"ItemIdentifier":"b"}]}
+        1 | 200 | "{\\"batchItemFailures\\":[{\\"itemIdentifier\\":\\"b\\"}]}"
+        1 | 200 | {"statusCode":200,"body":"{\\"batchItemFailures\\":[{\\"itemIdentifier\\":\\"b\\"}]}"}
+        0 | 200 | {"batchItemFailures":[{"itemIdentifier":""}]}
+        0 | 200 | {"batchItemFailures":[{"itemIdentifier":null}]}
+        0 | 200 | [{"itemIdentifier":"b"}]
+        0 | 200 | {"batchIt
+        0 | 200 | {"ErrorType":"KeyError"}
+        3 | 200 | {"Success":true,"ErrorMessage":""}
+        3 | 200 | {not: json}
+        0 | 200 | 2026-03-01T12:00:00Z Task timed out after 3.00 seconds
         0 | 302 | ''
         0 | 400 | ''
         """)
@@ -31,5 +45,23 @@ class HandlerAnswerTest {
                 .isEqualTo(handled);
         assertThat(new HandlerAnswer(status, true, Bytes.utf8(body)).handled(ids))
                 .isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        REFUSED     | 200 | {"errorType":"KeyError"}
+        REFUSED     | 413 | ''
+        REFUSED     | 500 | ''
+        REFUSED     | 502 | {"errorType":"Runtime.ExitError"}
+        UNCLEAR     | 502 | <html>Bad Gateway</html>
+        UNCLEAR     | 200 | {"batchIt
+        UNAVAILABLE | 502 | {"errorType":"Runtime.ImportModuleError"}
+        UNAVAILABLE | 401 | ''
+        UNAVAILABLE | 404 | ''
+        UNAVAILABLE | 429 | ''
+        UNAVAILABLE | 503 | ''
+        """)
+    void an_outage_is_no_refusal(HandlerAnswer.Failure failure, int status, String body) {
+        assertThat(new HandlerAnswer(status, false, Bytes.utf8(body)).failure()).isEqualTo(failure);
     }
 }

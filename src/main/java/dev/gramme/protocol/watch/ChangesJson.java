@@ -1,4 +1,4 @@
-package dev.gramme.cli.kv;
+package dev.gramme.protocol.watch;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
@@ -14,14 +14,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * An event of a change stream, as {@code gramme watch} prints it.
- *
- * @param line compact JSON
- * @param id by which a handler reports its failure
- * @param position after the event
- */
-record WatchedEvent(Bytes line, String id, String position) {
+/** Splits the answer of {@code GET /v1/changes} into its events. */
+final class ChangesJson {
     /** Has no limits, because a value that was just within the node's limits is nested three levels deeper here. */
     private static final JsonFactory JSON = new ClientJsonFactory(new JsonFactoryBuilder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -34,24 +28,38 @@ record WatchedEvent(Bytes line, String id, String position) {
                     .maxNestingDepth(Integer.MAX_VALUE)
                     .build()));
 
-    static List<WatchedEvent> allIn(byte[] answer) throws IOException {
-        List<WatchedEvent> events = new ArrayList<>();
-        try (JsonParser parser = JSON.createParser(answer)) {
+    private ChangesJson() {}
+
+    /** Positions that the answer lacks are empty. */
+    static ShardRead.Events parse(Bytes answer) {
+        List<StreamEvent> events = new ArrayList<>();
+        boolean hasChanges = false;
+        String next = "";
+        try (JsonParser parser = JSON.createParser(answer.array())) {
             parser.nextToken();
             while (parser.nextToken() == JsonToken.FIELD_NAME) {
-                boolean areEvents = parser.currentName().equals("changes");
-                parser.nextToken();
-                while (areEvents && parser.nextToken() == JsonToken.START_OBJECT) {
-                    events.add(read(parser));
+                String name = parser.currentName();
+                if (parser.nextToken() == JsonToken.START_ARRAY && name.equals("changes")) {
+                    while (parser.nextToken() == JsonToken.START_OBJECT) {
+                        events.add(read(parser));
+                    }
+                    hasChanges = parser.currentToken() == JsonToken.END_ARRAY;
+                } else if (name.equals("next")) {
+                    next = parser.getText();
                 }
                 parser.skipChildren();
             }
+        } catch (IOException e) {
+            throw new IncompleteAnswerException("it is not complete JSON");
         }
-        return events;
+        if (!hasChanges) {
+            throw new IncompleteAnswerException("it has no list of changes");
+        }
+        return new ShardRead.Events(events, next);
     }
 
     /** Numbers are copied as text, because no Java type holds all that JSON allows. */
-    private static WatchedEvent read(JsonParser parser) throws IOException {
+    private static StreamEvent read(JsonParser parser) throws IOException {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         String position = "";
         try (JsonGenerator out = JSON.createGenerator(line)) {
@@ -71,6 +79,6 @@ record WatchedEvent(Bytes line, String id, String position) {
                 }
             } while (depth > 0 && parser.nextToken() != null);
         }
-        return new WatchedEvent(Bytes.of(line.toByteArray()), position, position);
+        return new StreamEvent(Bytes.of(line.toByteArray()), position, position);
     }
 }
