@@ -40,7 +40,7 @@ final class StorageEngine {
     final Scrub scrub;
     final FileWatch fileWatch;
     private final LogRecovery.Result recovered;
-    private final LogWriter writer;
+    final LogWriter writer;
     private final Thread checkpointThread;
     private final Thread scrubThread;
 

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Another program deletes or replaces the files of a running node. The tests run the rounds of the watch. */
 class FileWatchTest {
     private static final byte[] RING = {1, 2, 3};
+    private static final int SEGMENT_BYTES = 64 << 10;
 
     @TempDir
     private Path temporary;
@@ -134,6 +135,46 @@ class FileWatchTest {
         assertThat(read(storage, 17)).isEqualTo(state(17, "newer"));
         assertThat(read(storage, 18)).isEqualTo(state(18, "newest"));
         assertThat(matching("quarantine/(0001.mv|hints.mv|checkpoint)")).hasSize(3);
+    }
+
+    /** Gives a file another inode number, as sshfs may do once it is closed. */
+    private void replaceByCopy(Path file) throws IOException {
+        Files.move(Files.copy(file, temporary.resolve("copy")), file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns the open segment, with half a segment's worth of frames. */
+    private Path beginSmallSegment() {
+        storage.close();
+        storage = NodeStorage.open(Fixture.segments(settings(directory), SEGMENT_BYTES, 1 << 20));
+        fillHalfASegment(5);
+        return storage.engine.writer.written().getLast().file();
+    }
+
+    private void fillHalfASegment(int key) {
+        persistNow(storage, set(key, state(key, Fixture.noise(key, SEGMENT_BYTES / 2))));
+    }
+
+    @Test
+    void a_closed_segment_with_a_new_inode_number_is_no_damage() throws IOException {
+        Path segment = beginSmallSegment();
+        fillHalfASegment(6);
+        replaceByCopy(segment);
+        watch();
+
+        assertThat(storage.status().damage()).isEmpty();
+        assertThat(matching("quarantine/.+")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_copy_of_the_open_segment_is_noticed_even_if_the_segment_is_closed_later(boolean isClosed)
+            throws IOException {
+        replaceByCopy(beginSmallSegment());
+        if (isClosed) {
+            persistNow(storage, set(4, state(4, "not in the copy")));
+            fillHalfASegment(6);
+        }
+        assertRepaired();
     }
 
     @Test

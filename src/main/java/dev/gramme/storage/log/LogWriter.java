@@ -28,6 +28,7 @@ public final class LogWriter {
     private final UnavailableFiles unavailableFiles;
     private final LogSpace space;
     private final SegmentFiles files = new SegmentFiles();
+    private final LogSalt salt;
     private final SpareSegments spares;
     private final NextSegment nextSegment;
     private final OpenSegment open;
@@ -52,6 +53,7 @@ public final class LogWriter {
             LogRecovery.Result recovered)
             throws IOException {
         this.directory = directory;
+        this.salt = salt;
         this.unavailableFiles = unavailableFiles;
         this.space = new LogSpace(disk, directory, settings.logFloorBytes());
         this.segments = new CopyOnWriteArrayList<>(recovered.segments());
@@ -303,6 +305,11 @@ public final class LogWriter {
      * @param isDamaged whether its contents are already known to be wrong
      */
     public boolean isLost(Path file, boolean isDamaged) throws IOException {
+        for (LogRecovery.Segment closed : segments) {
+            if (closed.file().equals(file)) {
+                files.acceptIfIntact(closed, salt);
+            }
+        }
         long bytes = written().stream()
                 .filter(segment -> !isDamaged && segment.file().equals(file))
                 .mapToLong(LogRecovery.Segment::bytes)

@@ -1,11 +1,15 @@
 package dev.gramme.storage.log;
 
+import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.FileStamp;
+import dev.gramme.storage.directory.LogSalt;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -26,6 +30,27 @@ final class SegmentFiles {
 
     List<Path> newestFirst() {
         return List.copyOf(files.descendingKeySet());
+    }
+
+    /**
+     * Accepts a new inode number for a closed segment, if the file under its name still has all its frames. Some file
+     * systems, such as sshfs, renumber a file that nobody has open. The same would not do for the open segment: if that
+     * is replaced by a copy, later frames go to a file without a name.
+     */
+    void acceptIfIntact(LogRecovery.Segment closed, LogSalt salt) throws IOException {
+        FileStamp known = files.get(closed.file());
+        FileStamp found = FileStamp.of(closed.file());
+        if (known == null || found == null || Objects.equals(known.inode(), found.inode())) {
+            return;
+        }
+        try (FileChannel channel = FileChannel.open(closed.file(), StandardOpenOption.READ)) {
+            if (IntactFrames.of(closed, channel, salt).end() >= closed.bytes()) {
+                // It may really be a copy, which its maker has not fsynced.
+                channel.force(true);
+                Disk.fsyncRealDirectory(Objects.requireNonNull(closed.file().getParent()));
+                files.replace(closed.file(), known, found);
+            }
+        }
     }
 
     /** @param bytes how much has been written to the file; 0 to check only its name */

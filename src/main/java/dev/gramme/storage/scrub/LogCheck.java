@@ -1,11 +1,10 @@
 package dev.gramme.storage.scrub;
 
 import dev.gramme.storage.directory.LogSalt;
-import dev.gramme.storage.log.LogFormat;
+import dev.gramme.storage.log.IntactFrames;
 import dev.gramme.storage.log.LogRecovery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -55,20 +54,9 @@ final class LogCheck implements ScrubTask {
 
     /** @param channel of the segment's file */
     ScrubSlice check(LogRecovery.Segment segment, FileChannel channel) throws IOException {
-        long frames = 0;
-        long offset = 0;
-        LogFormat.Header header = LogFormat.header(read(channel, 0, LogFormat.HEADER_BYTES));
-        if (header.isOf(salt, segment.number())) {
-            LogFormat.Frames format = LogFormat.frames(header, salt);
-            offset = LogFormat.HEADER_BYTES;
-            for (long end; offset < segment.bytes(); offset = end) {
-                end = endOfFrame(channel, format, offset, segment.bytes(), header.firstFrame() + frames);
-                if (end < 0) {
-                    break;
-                }
-                frames++;
-            }
-        }
+        IntactFrames intact = IntactFrames.of(segment, channel, salt);
+        long frames = intact.count();
+        long offset = intact.end();
         if (offset >= segment.bytes()) {
             return ScrubSlice.sound(frames, segment.bytes(), segments.hasNext());
         }
@@ -80,27 +68,5 @@ final class LogCheck implements ScrubTask {
         onDamage.accept(segment.file(), what);
         ScrubFinding found = ScrubFinding.now(segment.file(), offset, what);
         return new ScrubSlice(frames, segment.bytes(), segments.hasNext(), List.of(found));
-    }
-
-    /** Where the frame of this number ends that begins at {@code offset}; -1 if it is damaged. */
-    private static long endOfFrame(
-            FileChannel channel, LogFormat.Frames format, long offset, long segmentBytes, long number)
-            throws IOException {
-        ByteBuffer head = read(channel, offset, format.headerBytes());
-        int payload = head.remaining() < format.headerBytes() ? -1 : head.getInt(0);
-        long end = offset + format.headerBytes() + payload;
-        if (payload <= 0 || end > segmentBytes) {
-            return -1;
-        }
-        ByteBuffer frame = read(channel, offset, format.headerBytes() + payload);
-        return format.isFrame(frame, 0, number, number) ? end : -1;
-    }
-
-    private static ByteBuffer read(FileChannel channel, long offset, int length) throws IOException {
-        ByteBuffer into = ByteBuffer.allocate(length);
-        while (into.hasRemaining() && channel.read(into, offset + into.position()) >= 0) {
-            // One read may return less than was asked for.
-        }
-        return into.flip();
     }
 }
