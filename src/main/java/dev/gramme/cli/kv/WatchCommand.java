@@ -30,8 +30,8 @@ import picocli.CommandLine.Parameters;
 
 /**
  * {@code gramme watch}: delivers the change stream of a bucket or table. It finds the first position of each shard,
- * gives a {@link Watcher} a place to save them ({@link PositionFile}, {@link LeasedPosition}), and puts its outcome into
- * words.
+ * gives a {@link Watcher} a place to save them ({@link PositionFile}, {@link LeasedPosition}), and puts its outcome
+ * into words.
  */
 @Command(
         name = "watch",

@@ -31,7 +31,7 @@ public record HandlerAnswer(int status, boolean isFunctionError, Bytes body) {
     /** The statuses with which a proxy reports that the request took too long or the handler has crashed. */
     private static final Set<Integer> INTERRUPTIONS = Set.of(408, 502, 504);
 
-    /** What an answer that accepts no event says about the batch. */
+    /** The meaning of an answer that accepts no event. */
     public enum Failure {
         /** The handler has rejected the batch, or has failed while processing it. */
         REFUSED,

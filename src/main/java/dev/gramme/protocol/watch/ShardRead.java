@@ -2,7 +2,7 @@ package dev.gramme.protocol.watch;
 
 import java.util.List;
 
-/** What a read of one shard has found. */
+/** The result of a read of one shard. */
 public sealed interface ShardRead {
     /** The events, possibly none, and the position for the next read. */
     record Events(List<StreamEvent> events, String next) implements ShardRead {}

@@ -1,6 +1,6 @@
 package dev.gramme.protocol.watch;
 
-/** What can happen in a {@link WatchSimulation}. Each seed draws about half of these. */
+/** The faults of a {@link WatchSimulation}. Each seed draws about half of these. */
 enum Fault {
     NODE_OUTAGES(10),
     SHORT_PAGES(4),
