@@ -22,6 +22,11 @@ public final class JsonTimes {
     /** As seconds, this is in the year 5138, and as milliseconds in 1973. */
     private static final BigDecimal LEAST_MILLIS = BigDecimal.TEN.pow(11);
 
+    /** 9999-12-31 in any time zone, which stands for "never". As milliseconds, these are three minutes in 1978. */
+    private static final BigDecimal NEVER_FROM = BigDecimal.valueOf(253_402_164_000L);
+
+    private static final BigDecimal NEVER_UNTIL = BigDecimal.valueOf(253_402_344_000L);
+
     private JsonTimes() {}
 
     /** Returns null unless the text is a date and time with an offset. */
@@ -47,7 +52,15 @@ public final class JsonTimes {
             return null;
         }
         BigDecimal number = new BigDecimal(json);
-        BigDecimal seconds = number.abs().compareTo(LEAST_MILLIS) < 0 ? number : number.movePointLeft(3);
-        return seconds.abs().compareTo(LEAST_MILLIS) < 0 ? seconds : null;
+        if (isSeconds(number)) {
+            return number;
+        }
+        BigDecimal seconds = number.movePointLeft(3);
+        return isSeconds(seconds) ? seconds : null;
+    }
+
+    private static boolean isSeconds(BigDecimal number) {
+        return number.abs().compareTo(LEAST_MILLIS) < 0
+                || (number.compareTo(NEVER_FROM) >= 0 && number.compareTo(NEVER_UNTIL) <= 0);
     }
 }

@@ -101,6 +101,10 @@ class PlainDocumentTest {
             "2027-03-01 18:30:00.000+0530"           | equals atMost atLeast lacks
             1803906000.000000000                     | equals atMost atLeast lacks
             1803905999999                            | notEquals lessThan atMost lacks
+            253402214400                             | notEquals greaterThan atLeast lacks
+            253402300799.999999                      | notEquals greaterThan atLeast lacks
+            253402300799999                          | notEquals greaterThan atLeast lacks
+            253411200000                             | notEquals lessThan atMost lacks
             1803906000000000                         | notEquals lacks
             1e999999999                              | notEquals lacks
             [null,"2027-03-01t13:00z"]               | notEquals contains
