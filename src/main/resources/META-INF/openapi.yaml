@@ -1676,7 +1676,7 @@ components:
     etag: {description: "Identifies the version, or the set of siblings.", required: true, schema: {type: string}}
     modified: {description: "The time of the write, by the clock of its coordinator.", required: true, schema: {type: string}, example: "Sat, 21 Nov 2026 13:00:00 GMT"}
     expires: {description: "The time at which the value expires. Absent if it never does.", schema: {type: string, format: date-time}, example: "2026-11-21T19:30:00.250Z"}
-    cache: {description: "A cache may store the response, but must revalidate it before each use.", required: true, schema: {type: string}, example: no-cache}
+    cache: {description: "A cache may store the response, but must revalidate it before each use. An unconfirmed read has no-store.", required: true, schema: {type: string}, example: no-cache}
     vary: {description: "The response may depend on Accept, because siblings come in several formats.", required: true, schema: {type: string}, example: Accept}
     unconfirmed: {description: "Present if no owner of the key has confirmed the read. The key may have values or fields that the response lacks.", schema: {type: boolean}, example: true}
     siblings: {description: "The number of siblings.", required: true, schema: {type: integer}}

@@ -89,9 +89,10 @@ public final class KvReplies {
             return absent(read, request.key(), request.uri(), contexts);
         }
         String context = ContextHeader.encode(read, request.key(), contexts);
+        // A 304 can't remove a stored header, so a cache would keep the mark of an unconfirmed read after later ones.
         return found(read, shown, context, request)
                 .header(ContextHeader.NAME, context)
-                .header("Cache-Control", "no-cache")
+                .header("Cache-Control", read.isConfirmed() ? "no-cache" : "no-store")
                 .header("Vary", "Accept");
     }
 

@@ -139,14 +139,28 @@ class UnconfirmedReadsTest {
         assertThat(put("1", "If-None-Match", "\"none\"")).isEqualTo(204);
     }
 
+    @Test
+    void a_cache_may_not_store_the_mark_because_a_later_304_could_not_remove_it() {
+        cutOff(ConflictPolicy.SIBLINGS);
+        assertThat(put("{}")).isEqualTo(204);
+        Reply marked = get();
+        Reply unchanged = get("If-None-Match", header(marked, "ETag"));
+
+        assertThat(unchanged.status()).isEqualTo(304);
+        assertThat(header(marked, "Cache-Control")).isEqualTo("no-store");
+        assertThat(header(unchanged, "Cache-Control")).isEqualTo("no-store");
+        healed();
+        assertThat(header(get(), "Cache-Control")).isEqualTo("no-cache");
+    }
+
     private String healed() {
         five.heal();
         five.sleep(3_000);
         return text(get());
     }
 
-    private Reply get() {
-        return await(new KvReads(node, properties, properties).get(request(), Reservation.UNCOUNTED));
+    private Reply get(String... header) {
+        return await(new KvReads(node, properties, properties).get(request(header), Reservation.UNCOUNTED));
     }
 
     private int put(String json, String... header) {
@@ -184,8 +198,12 @@ class UnconfirmedReadsTest {
     }
 
     private static boolean isMarked(Reply reply) {
+        return header(reply, "Gramme-Unconfirmed").equals("true");
+    }
+
+    private static String header(Reply reply, String name) {
         Map<String, String> headers = new HashMap<>();
         reply.forEachHeader(headers::put);
-        return "true".equals(headers.get("Gramme-Unconfirmed"));
+        return headers.getOrDefault(name, "");
     }
 }
