@@ -124,6 +124,13 @@ public final class ServerCommand implements Callable<Integer> {
             settingsFile = readSettingsFile();
             settingsFile.check();
             NodeConfig config = development == null ? config() : development.config(this::given);
+            QuarkusProperties properties = new QuarkusProperties(config, settingsFile.ofLibraries());
+            settingsFile.warnings().forEach(messages()::warn);
+            properties
+                    .overridden()
+                    .forEach(name -> messages()
+                            .warn("the line " + name + " in " + settingsFile.path() + " has no effect, because Gramme"
+                                    + " sets this property from its own settings. 'gramme help server' lists them"));
             if (printConfig) {
                 System.out.print(table(config));
                 return ExitStatus.OK;
@@ -135,7 +142,6 @@ public final class ServerCommand implements Callable<Integer> {
             // The node reads them again, but Quarkus would bury a message about bad ones in a stack trace.
             new NodeCertificates(config);
             config.get(Settings.MEMORY).ifPresent(memory -> HeapLimit.check(memory.asLongValue(), messages()));
-            QuarkusProperties properties = new QuarkusProperties(config, settingsFile.ofLibraries());
             Path temporaryFiles = Path.of(System.getProperty("java.io.tmpdir"));
             if (!properties.servePagesFrom(temporaryFiles)) {
                 messages()

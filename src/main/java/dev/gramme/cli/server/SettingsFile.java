@@ -2,6 +2,7 @@ package dev.gramme.cli.server;
 
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.Setting;
+import dev.gramme.runtime.settings.SettingType;
 import dev.gramme.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.StringReader;
@@ -11,12 +12,16 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A file with one {@code name=value} on each line. It has settings of the node, named as {@code node-id} or
@@ -24,11 +29,16 @@ import java.util.regex.Pattern;
  * {@code memory} from it too.
  *
  * @param properties with their names as they are written
+ * @param hidden a warning for each line that another one replaces or swallows
  */
-record SettingsFile(Path path, SortedMap<String, String> properties) {
+record SettingsFile(Path path, SortedMap<String, String> properties, SortedSet<String> hidden) {
     private static final List<String> LIBRARIES =
             List.of("quarkus.", "smallrye.", "mp.", "vertx.", "java.", "io.", "org.", "com.");
     private static final Pattern COMMENT = Pattern.compile("\\h#");
+
+    /** Finds the name on a line that continues another. A comment can't be continued. */
+    private static final Pattern CONTINUED =
+            Pattern.compile("(?m)^\\h*+[^#!\\v].*(?<!\\\\)\\\\(?=\\R\\h*([\\w.-]+)\\h*(?:=|$))");
 
     /** Whether the name belongs to a library. A profile may stand before it: {@code %prod.quarkus.log.level}. */
     private static boolean isOfLibrary(String name) {
@@ -38,17 +48,35 @@ record SettingsFile(Path path, SortedMap<String, String> properties) {
 
     /** @throws IllegalArgumentException if the file can't be read */
     static SettingsFile read(Path path) {
-        Properties read = new Properties();
+        SortedMap<String, String> properties = new TreeMap<>();
+        SortedSet<String> hidden = new TreeSet<>();
+        Properties read = new Properties() {
+            @Override
+            public synchronized @Nullable Object put(Object key, Object value) {
+                String name = key.toString().replaceAll("\\h", "");
+                String earlier = properties.put(name, value.toString());
+                if (earlier != null && !earlier.strip().equals(value.toString().strip())) {
+                    hidden.add(path + " has several lines for " + name + ", and only the last has an effect");
+                }
+                return earlier;
+            }
+        };
         try {
-            read.load(new StringReader(text(Files.readAllBytes(path))));
+            String text = text(Files.readAllBytes(path));
+            read.load(new StringReader(text));
+            CONTINUED
+                    .matcher(text)
+                    .results()
+                    .map(line -> line.group(1))
+                    .filter(name -> Settings.named(name).isPresent())
+                    .forEach(name -> hidden.add("the line " + name + " in " + path + " has no effect, because the"
+                            + " line before it ends with a backslash, which joins the two"));
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException("The file " + path + " has an unknown encoding. Save it as UTF-8", e);
         } catch (IOException | IllegalArgumentException e) {
             throw new IllegalArgumentException("The file " + path + " can't be read: " + e, e);
         }
-        SortedMap<String, String> properties = new TreeMap<>();
-        read.stringPropertyNames().forEach(name -> properties.put(name.replaceAll("\\h", ""), read.getProperty(name)));
-        return new SettingsFile(path, properties);
+        return new SettingsFile(path, properties, hidden);
     }
 
     /** Windows writes UTF-16 or UTF-8 with a byte-order mark, and files that were joined have several marks. */
@@ -59,13 +87,25 @@ record SettingsFile(Path path, SortedMap<String, String> properties) {
     }
 
     static SettingsFile none() {
-        return new SettingsFile(Path.of(""), new TreeMap<>());
+        return new SettingsFile(Path.of(""), new TreeMap<>(), new TreeSet<>());
     }
 
     /** @throws IllegalArgumentException if a line would be ignored or misread */
     void check() {
         properties.forEach((name, value) ->
                 Settings.named(name).ifPresentOrElse(this::checkUnambiguous, () -> checkOfLibrary(name, value)));
+    }
+
+    /** Describes the lines that have no effect. They are no error, because earlier versions have started with them. */
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>(hidden);
+        properties.forEach((name, value) -> {
+            if (value.isBlank() && Settings.named(name).orElse(null) instanceof Setting<?> setting) {
+                warnings.add("the line " + name + " in " + path + " has no value, so it has no effect. Write " + name
+                        + "=" + (setting.type().equals(SettingType.SWITCH) ? "true" : "VALUE") + ", or remove it");
+            }
+        });
+        return warnings;
     }
 
     private void checkUnambiguous(Setting<?> setting) {

@@ -37,10 +37,12 @@ public final class QuarkusProperties {
 
     private final SortedMap<String, String> properties = new TreeMap<>();
     private final NodeConfig config;
+    private final SortedMap<String, String> fromFile;
 
     /** @param fromFile properties in the settings file */
     public QuarkusProperties(NodeConfig config, SortedMap<String, String> fromFile) {
         this.config = config;
+        this.fromFile = fromFile;
         fromFile.forEach((name, value) -> {
             if (!isSet(name)) {
                 properties.put(name, value);
@@ -59,6 +61,15 @@ public final class QuarkusProperties {
         properties.put("vertx.disableURIValidation", "true");
         // A client of TLS 1.2 could make a node sign again and again on one connection.
         properties.put("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    }
+
+    /** Returns the properties in the file that get another value from the node's settings. */
+    public List<String> overridden() {
+        return fromFile.entrySet().stream()
+                .filter(line -> properties.get(line.getKey()) instanceof String value
+                        && !value.strip().equals(line.getValue().strip()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 
     private static void checkLogFiles(Map<?, ?> source) {

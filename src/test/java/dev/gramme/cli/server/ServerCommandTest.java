@@ -62,6 +62,30 @@ class ServerCommandTest {
         assertThat(run.err()).contains("'" + name + "'", file.toString());
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        dynamodb                                    | Write dynamodb=true
+        gramme.cap-quorums =                        | Write gramme.cap-quorums=true
+        seeds=                                      | Write seeds=VALUE
+        zone=a;zone=b                               | several lines for zone
+        data=/srv/gramme\\;dynamodb=true            | ends with a backslash
+        http=127.0.0.1:9000;quarkus.http.port=9001  | the line quarkus.http.port
+        zone=a;zone = a;# C:\\;dynamodb=true        |
+        members=n1=a:7800,\\;n2=b:7800              |
+        quarkus.http.port=9001                      |
+        """)
+    void a_line_without_effect_gets_a_warning(String lines, String warning) throws IOException {
+        Path file = Files.writeString(directory.resolve("gramme.conf"), lines.replace(';', '\n'));
+        Terminal.Run run = print("--config", file.toString());
+
+        assertThat(run.status()).isEqualTo(ExitStatus.OK);
+        if (warning == null) {
+            assertThat(run.err()).isEmpty();
+        } else {
+            assertThat(run.err()).hasLineCount(1).contains(warning, file.toString());
+        }
+    }
+
     @Test
     void a_development_node_takes_flags_but_not_the_settings_of_the_machines_real_node() {
         System.setProperty("gramme.data", "/var/lib/gramme");
