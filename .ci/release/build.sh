@@ -6,7 +6,7 @@ source "$(dirname "$0")/common.sh"
 USAGE="Usage: ./gramme release DIR [--executable FILE] [--url URL] [--image NAME]
   DIR                a new or empty directory for the release
   --executable FILE  a native executable of this commit, instead of building one with GraalVM
-  --url URL          the repository's public address, which Maven Central requires in the clients' POMs
+  --url URL          the repository's public address, which Maven Central and npm require in the clients
   --image NAME       the image that the chart installs by default, without a tag"
 
 main() {
@@ -24,7 +24,7 @@ main() {
   .ci/release/wheel.sh "$files"
   .ci/release/chart.sh "$files" "$image"
   .ci/release/clients.sh "$files" "$url"
-  .ci/release/npm.sh "$files"
+  .ci/release/npm.sh "$files" "$url"
   build_server
   write_checksums "$files"
   mv "$files"/* "$output"
@@ -55,11 +55,21 @@ check_prerequisites() {
   if [ -n "$executable" ]; then
     [ "$("$executable" --version 2>/dev/null)" = "gramme $version" ] ||
       fail "$executable is not Gramme $version for this machine. Build it with ./gramme native."
+    check_patches "$executable"
   elif [ ! -x "${GRAALVM_HOME-}/bin/native-image" ] && ! command -v native-image >/dev/null; then
     fail "found no native-image. Set GRAALVM_HOME to GraalVM or Mandrel, or give --executable."
   fi
   require git dpkg-deb readelf helm jq zip unzip npm
   git -C "$root" diff --quiet HEAD || fail "a release is built from a commit. Commit or stash your changes."
+}
+
+# With an unknown GraalVM, the build only warns, and the executable is slower.
+check_patches() {
+  local missing
+  require jq
+  missing=$("$1" version --json | jq -r '.missingPatches // [] | join(", ")')
+  [ -z "$missing" ] ||
+    fail "$1 lacks the patches $missing. Build it with a GraalVM that docs/operate/deployment.md names."
 }
 
 build_server() {
@@ -77,6 +87,7 @@ build_server() {
 
   say "building the native packages ..."
   [ -n "$executable" ] || ./gramme native -Dmaven.test.skip
+  check_patches "${executable:-target/gramme-runner}"
   .ci/release/package.sh native "${executable:-target/gramme-runner}" "$notices" "$files"
 }
 

@@ -6,8 +6,10 @@
 # CENTRAL_TOKEN        the Base64 of NAME:PASSWORD of a Central Portal user token
 # SIGNING_KEY          the ASCII-armoured OpenPGP private key that signs the Java clients
 # SIGNING_PASSPHRASE   its passphrase, if it has one
-# NPM_TOKEN            an npm access token that may publish gramme-client without a second factor
 # PYPI_TOKEN           a PyPI API token for gramme-client
+#
+# npm gets no token, but trusts the workflow, whose job needs the permission "id-token: write". A person must publish the
+# first version, and then name release.yml as the package's trusted publisher.
 source "$(dirname "$0")/common.sh"
 
 main() {
@@ -17,7 +19,7 @@ main() {
   files=$work/files
   gather "${@:3}"
   [ -z "${CENTRAL_TOKEN-}" ] || sign_clients
-  [ -z "${NPM_TOKEN-}" ] || require npm
+  [ -z "${ACTIONS_ID_TOKEN_REQUEST_URL-}" ] || check_npm
   [ -z "${PYPI_TOKEN-}" ] || require twine
 
   join_images "${2,,}" native
@@ -26,18 +28,20 @@ main() {
     --notes "See docs/operate/deployment.md for which file to download, and read docs/operate/upgrade.md before you upgrade."
   # These come last, because no registry takes a version twice.
   refused=()
-  upload "Maven Central" CENTRAL_TOKEN upload_jars
-  upload npm NPM_TOKEN upload_npm_package
-  upload PyPI PYPI_TOKEN upload_wheel
+  upload "Maven Central" CENTRAL_TOKEN upload_jars "Check CENTRAL_TOKEN"
+  upload npm ACTIONS_ID_TOKEN_REQUEST_URL upload_npm_package \
+    "Check that the package exists and has this workflow as its trusted publisher"
+  upload PyPI PYPI_TOKEN upload_wheel "Check PYPI_TOKEN"
   [ ${#refused[@]} -eq 0 ] || fail "${refused[@]}"
 }
 
-# Runs the function $3 if the variable $2 is set. One registry's failure does not keep the release from the others.
+# Runs the function $3 if the variable $2 is set, and advises $4 if it fails. That does not keep the release from the
+# other registries.
 upload() {
   if [ -z "${!2-}" ]; then
     say "warning: $2 is not set, so nothing was sent to $1."
   elif ! "$3"; then
-    refused+=("the upload to $1 failed. Check $2, and upload the file of the GitHub release by hand.")
+    refused+=("the upload to $1 failed. $4, and upload the file of the GitHub release by hand.")
   fi
 }
 
@@ -83,13 +87,14 @@ upload_jars() {
   say "Maven Central is validating the deployment $deployment. Check its outcome in the Central Portal."
 }
 
+check_npm() {
+  require npm
+  printf '%s\n' 11.5.1 "$(npm --version)" | sort --version-sort --check=quiet ||
+    fail "trusted publishing needs npm 11.5.1 or later, not $(npm --version)."
+}
+
 upload_npm_package() {
-  local registry
-  registry=$(npm config get registry) || return
-  registry=${registry%/}
-  # npm expands the variable, so the token is neither in a file nor on a command line.
-  echo "${registry#*:}/:_authToken=\${NPM_TOKEN}" >"$work/npmrc"
-  npm publish "$files/gramme-$version-client-npm.tgz" --registry "$registry/" --userconfig "$work/npmrc"
+  npm publish "$files/gramme-$version-client-npm.tgz"
 }
 
 upload_wheel() {

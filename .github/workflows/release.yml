@@ -29,31 +29,33 @@ jobs:
       - uses: graalvm/setup-graalvm@v1
         with:
           # The executable contains this JDK, and GraalVM Community 25.0 gets no more security updates.
+          # NativePatches must list the version.
           distribution: mandrel
+          version: mandrel-25.0.4.1-Final
           java-version: 25
           set-java-home: false
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
         with:
           version: v4.2.0
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v5
         with:
           node-version: 22
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v6
         with:
           python-version: "3.10"
       - run: pip install hatchling
       - run: ./gramme release dist --url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --image "$IMAGE"
-      - uses: docker/login-action@v3
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
       - run: .ci/release/images.sh dist "$IMAGE" "$GITHUB_REF_NAME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v6
         with:
           name: ${{ matrix.runner }}
           path: dist
@@ -65,19 +67,20 @@ jobs:
     permissions:
       contents: write
       packages: write
+      id-token: write # for trusted publishing to npm
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v7
         with:
           path: dist
-      - uses: docker/login-action@v3
+      - uses: docker/login-action@v4
         with:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 24 # Trusted publishing needs npm 11.5.1.
       - run: pipx install twine
       - run: .ci/release/publish.sh "$GITHUB_REF_NAME" "$IMAGE" dist/*
         env:
@@ -85,5 +88,4 @@ jobs:
           CENTRAL_TOKEN: ${{ secrets.CENTRAL_TOKEN }}
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}
           SIGNING_PASSPHRASE: ${{ secrets.SIGNING_PASSPHRASE }}
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
           PYPI_TOKEN: ${{ secrets.PYPI_TOKEN }}

@@ -24,12 +24,12 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v5
         with:
           node-version: 20
       - run: npm ci && npm run lint && npm run build
         working-directory: clients/typescript
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v6
         with:
           python-version: "3.10"
       - run: pip install -e '.[dev]' && ruff format --check && ruff check && mypy
@@ -50,6 +50,7 @@ jobs:
       - uses: graalvm/setup-graalvm@v1
         with:
           distribution: mandrel
+          version: mandrel-25.0.4.1-Final
           java-version: 25
           set-java-home: false
       - uses: actions/setup-java@v5
@@ -74,6 +75,7 @@ jobs:
       - uses: graalvm/setup-graalvm@v1
         with:
           distribution: mandrel
+          version: mandrel-25.0.4.1-Final
           java-version: 25
           set-java-home: false
       - uses: actions/setup-java@v5
@@ -81,7 +83,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      - uses: azure/setup-helm@v4
+      - uses: azure/setup-helm@v5
         with:
           version: v4.2.0
       - uses: helm/kind-action@v1

@@ -1,6 +1,7 @@
 package dev.gramme.cli;
 
 import dev.gramme.api.ProgramVersion;
+import dev.gramme.runtime.graal.NativePatches;
 import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,7 +16,7 @@ final class VersionCommand extends Subcommand {
     @Override
     public Integer call() {
         String version = Objects.requireNonNull(spec).version()[0];
-        output.print(new ProgramVersion(version.replace("gramme ", "")), version + "\n");
+        output.print(new ProgramVersion(version.replace("gramme ", ""), NativePatches.missing()), version + "\n");
         return ExitStatus.OK;
     }
 }

@@ -64,6 +64,13 @@ public final class NativePatches {
         return BUILD.patches.contains(patch);
     }
 
+    /** Returns the patches that this native executable lacks; none on the JVM. A release must have all. */
+    public static List<String> missing() {
+        return BUILD.patches.isEmpty()
+                ? List.of()
+                : ALL.stream().filter(patch -> !isActive(patch)).toList();
+    }
+
     public static void report(NodeMetrics metrics) {
         for (String patch : ALL) {
             metrics.gauge(

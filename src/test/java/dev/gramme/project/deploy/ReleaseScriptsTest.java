@@ -30,7 +30,7 @@ class ReleaseScriptsTest {
         docker() { echo "docker $*"; }
         gh() { echo "gh $1 $2 $3"; mkdir github; for word; do [ ! -f "$word" ] || cp "$word" github; done; }
         curl() { cat; for word; do [[ $word != bundle=@* ]] || unzip -q "${word#*@}" -d central; done; }
-        npm() { if [ "$1" = config ]; then echo http://127.0.0.1/; else [ "$NPM_TOKEN" = valid ] && ls "$2" && cat "$6"; fi; }
+        npm() { if [ "$1" = --version ]; then echo "${NPM-11.10.0}"; else [ "$ACTIONS_ID_TOKEN_REQUEST_URL" = trusted ] && echo "npm $1 $(ls "$2")"; fi; }
         twine() { ls "$3" && echo "twine $1 as $TWINE_USERNAME:$TWINE_PASSWORD"; }
         export -f docker gh curl npm twine
         """;
@@ -150,13 +150,15 @@ class ReleaseScriptsTest {
     }
 
     @Test
-    void the_typescript_and_python_packages_are_published_with_their_tokens() throws Exception {
+    void the_typescript_and_python_packages_are_published_by_a_trusted_workflow_and_with_a_token() throws Exception {
         assertThat(run(
-                        TWO_BUILDS + "NPM_TOKEN=valid PYPI_TOKEN=pypi .ci/release/publish.sh v98.7.6 image amd64",
+                        TWO_BUILDS
+                                + "ACTIONS_ID_TOKEN_REQUEST_URL=trusted PYPI_TOKEN=pypi .ci/release/publish.sh v98.7.6 image amd64",
                         "zip"))
                 .containsSubsequence(
                         "gh release create",
-                        "gramme-98.7.6-client-npm.tgz\n//127.0.0.1/:_authToken=${NPM_TOKEN}",
+                        "npm publish",
+                        "gramme-98.7.6-client-npm.tgz",
                         "py3-none-any.whl\ntwine upload as __token__:pypi");
     }
 
@@ -165,8 +167,36 @@ class ReleaseScriptsTest {
         run(TWO_BUILDS, "zip");
 
         assertThatIOException()
-                .isThrownBy(() -> run("NPM_TOKEN=expired PYPI_TOKEN=pypi .ci/release/publish.sh v98.7.6 image amd64"))
-                .withMessageContainingAll("twine upload", "the upload to npm failed");
+                .isThrownBy(
+                        () -> run(
+                                "ACTIONS_ID_TOKEN_REQUEST_URL=unknown PYPI_TOKEN=pypi .ci/release/publish.sh v98.7.6 image amd64"))
+                .withMessageContainingAll("twine upload", "the upload to npm failed", "trusted publisher");
+    }
+
+    @Test
+    void an_npm_without_trusted_publishing_is_refused_before_anything_is_published() throws Exception {
+        run(TWO_BUILDS, "zip");
+
+        assertThatIOException()
+                .isThrownBy(() -> run(
+                        "NPM=10.9.0 ACTIONS_ID_TOKEN_REQUEST_URL=trusted .ci/release/publish.sh v98.7.6 image amd64"))
+                .withMessageContaining("needs npm 11.5.1")
+                .withMessageNotContaining("gh release");
+    }
+
+    @Test
+    void an_executable_that_lacks_a_patch_is_not_released() throws Exception {
+        run("""
+            cat >slow <<'END'
+            #!/bin/sh
+            if [ "$1" = --version ]; then echo gramme 98.7.6; else echo '{"missingPatches":["large-arrays"]}'; fi
+            END
+            chmod +x slow
+            """, "jq");
+
+        assertThatIOException()
+                .isThrownBy(() -> run("./gramme release out --executable slow"))
+                .withMessageContaining("lacks the patches large-arrays");
     }
 
     @Test
