@@ -95,7 +95,7 @@ final class PersistedMarks {
                 ? Optional.of(self + " started on an empty data directory, although other members remember an earlier"
                         + " one, and copies its partitions from them. If you have replaced its disk, there is nothing to"
                         + " do. If its volume is missing, wait until all other members are up, then stop it, mount the"
-                        + " volume and start it again")
+                        + " volume and start it again. `--empty-data refuse` prevents such a start")
                 : Optional.empty();
     }
 

@@ -5,10 +5,16 @@ import { html, nothing } from './lib.js';
 
 const STYLES = { critical: 'bad', warning: 'warn', info: 'info' };
 
+/** A member that seems down may only be cut off, so the link appears only if the doctor suggests a change. */
+const changeRing = ([node], advice) =>
+  advice.includes('`gramme cluster ')
+    ? html`<a href="#/change?node=${encodeURIComponent(node)}">Change the ring</a>`
+    : nothing;
+
 /** By rule, the view that helps with a finding. */
 const LINKS = {
-  'member-down': ([node]) => html`<a href="#/change?node=${encodeURIComponent(node)}">Change the ring</a>`,
-  'member-evicted': ([node]) => html`<a href="#/change?node=${encodeURIComponent(node)}">Change the ring</a>`,
+  'member-down': changeRing,
+  'member-evicted': changeRing,
   'ring-change': () => html`<a href="#/change">View ring changes</a>`,
   'ring-change-blocked': () => html`<a href="#/change">View the progress</a>`,
   'slow-requests': () => html`<a href="#/top">View the slow requests</a>`,
@@ -27,7 +33,7 @@ function item({ rule, level, nodes, title, advice, explanation }) {
   // A node before 0.9 sends only the advice.
   return html`<li class=${STYLES[level]}>
     <strong>${printable(title)}.</strong> ${withCommands(explanation?.observed ?? advice)}
-    ${LINKS[rule]?.(nodes) ?? nothing} ${explanation ? causesAndRemedy(explanation) : nothing}
+    ${LINKS[rule]?.(nodes, advice) ?? nothing} ${explanation ? causesAndRemedy(explanation) : nothing}
   </li>`;
 }
 

@@ -7,6 +7,7 @@ import dev.gramme.it.harness.Operator;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.monitoring.Drill;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,7 +52,7 @@ class ForeignVolumeIT {
             assertThat(leftover.status("/q/health/ready")).isEqualTo(503);
             assertThat(first.status("/q/health/ready")).isEqualTo(200);
             assertThat(first.metric("gramme_foreign_nodes")).isEqualTo(1);
-            assertThat(first.get("/v1/cluster/doctor").body()).contains("foreign-volume");
+            assertThat(new Drill().fault("n4", "clean shutdown").ask(first)).contains("foreign-volume");
             assertHasOnlyOrders(first);
 
             leftover.kill9();

@@ -7,6 +7,7 @@ import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.Retries;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.monitoring.Drill;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
 import dev.gramme.storage.Fixture;
@@ -76,6 +77,7 @@ class SnapshotRollbackIT {
                     .containsOnly("Ann");
             assertThat(Program.run(directory, "doctor", "--url", restored.url()).out())
                     .contains("The disk was rolled back on n2");
+            new Drill().fault("n1").fault("n2", "rolled back", "clean shutdown").ask(restored);
         }
     }
 

@@ -7,6 +7,7 @@ import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.monitoring.Drill;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -47,6 +48,9 @@ class LostPartitionsIT {
             losePartitionFiles(cluster);
             expectErrors(cluster);
             expectReports(node);
+            Drill drill = new Drill();
+            cluster.nodes().forEach(each -> drill.fault(each.id(), "Data is lost", "are damaged"));
+            drill.ask(node);
             assertThat(node.put("/v1/kv/plain/bob", "later").statusCode()).isEqualTo(204);
             assertThat(node.put("/v1/kv/carts/bob", "{\"tea\":1}", JSON).statusCode())
                     .isEqualTo(204);

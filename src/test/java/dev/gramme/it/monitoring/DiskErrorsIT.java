@@ -80,7 +80,9 @@ class DiskErrorsIT {
                 });
             }
             assertThat(first.metric("gramme_files_unavailable")).isPositive();
-            assertThat(first.get("/v1/cluster/doctor").body()).contains("disk-damage", "Check the disk");
+            Drill drill = new Drill();
+            cluster.nodes().forEach(node -> drill.fault(node.id(), "are damaged", "clean shutdown"));
+            assertThat(drill.ask(first)).contains("disk-damage", "Check the disk");
             Files.delete(errors());
             awaitHealth(cluster);
             assertThat(cluster.nodes())

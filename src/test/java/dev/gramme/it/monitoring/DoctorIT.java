@@ -63,6 +63,11 @@ class DoctorIT {
     private static Path directory;
 
     private static final List<SmallDisk> DISKS = new ArrayList<>();
+    private static final Drill DRILL = new Drill();
+
+    /** How long the healthy cluster must get no warning. Set it only on a host that runs nothing else. */
+    private static final Duration QUIET = Duration.ofMinutes(Long.getLong("doctor.quietMinutes", 0));
+
     private static TestCluster cluster;
     private static Prometheus prometheus;
     private static DynamoDbClient dynamoDb;
@@ -138,7 +143,7 @@ class DoctorIT {
 
     @Test
     @Order(1)
-    void a_healthy_cluster_under_load_has_no_findings() {
+    void a_healthy_cluster_under_load_has_no_findings() throws Exception {
         try (Writers writers = new Writers(cluster, 0.05)) {
             Awaitility.await().atMost(Duration.ofMinutes(4)).until(() -> writers.written() > 2_000);
             List<String> printed = new ArrayList<>();
@@ -151,6 +156,10 @@ class DoctorIT {
             // When the machine stalls, members and requests really are slow. No other finding has an excuse.
             assertThat(String.join("", printed))
                     .doesNotContainPattern("#(?!member-|no-report|stream-lag|bad-link|slow-requests|requests-failing)");
+            for (long end = System.nanoTime() + QUIET.toNanos(); System.nanoTime() - end < 0; ) {
+                Program.Run run = doctor("admin.key");
+                assertThat(run.status()).as(run.out()).isZero();
+            }
         }
     }
 
@@ -197,6 +206,7 @@ class DoctorIT {
     @Test
     @Order(4)
     void one_disk_takes_200_ms_for_an_fsync() throws IOException {
+        DRILL.fault("n2");
         Path slow = Files.createFile(directory.resolve("n2.slow"));
         try (Writers ignored = new Writers(cluster, 0)) {
             assertThat(awaitFinding("The disk of n2 is slow: a typical fsync takes \\d{3} ms"))
@@ -210,6 +220,7 @@ class DoctorIT {
     @Test
     @Order(5)
     void a_disk_is_92_percent_full() throws Exception {
+        DRILL.fault("n3");
         Path filler = cluster.node(3).data().resolve("filler");
         DiskSpace space = DiskSpace.of(cluster.node(3).data());
         Shell.run("fallocate", "--length=" + (space.freeBytes() - space.sizeBytes() * 8 / 100), filler.toString());
@@ -269,6 +280,7 @@ class DoctorIT {
     @Order(8)
     void a_disk_runs_out_of_inodes() throws Exception {
         TestNode sick = cluster.node(3);
+        DRILL.fault("n3", "run out of inodes");
         int logged = sick.log().length();
         long used = Inodes.of(sick.data()).used();
         remount(sick, "nr_inodes=" + (used + 100));
@@ -310,6 +322,7 @@ class DoctorIT {
     @Test
     @Order(9)
     void a_second_node_takes_the_id_of_a_member() {
+        DRILL.fault("n3", "second node");
         Place place = place("twin");
         List<String> flags =
                 List.of("--seeds=" + cluster.node(1).bridge(), "--partitions=8", "--tls=" + file("tls/gramme"));
@@ -332,7 +345,7 @@ class DoctorIT {
                 for (long open = descriptorsOf(sick); open < 950; open++) {
                     leaked.add(new Socket("127.0.0.1", port, InetAddress.getByName("127.0.0.9"), 0));
                 }
-                assertThat(cluster.node(1).get("/v1/cluster/doctor").body())
+                assertThat(DRILL.fault("n3").ask(cluster.node(1)))
                         .containsPattern("n3 is running out of file descriptors.*The client at 127.0.0.9 holds");
             });
         } finally {
@@ -346,6 +359,7 @@ class DoctorIT {
     @Order(11)
     void a_file_system_turns_read_only() throws Exception {
         TestNode sick = cluster.node(3);
+        DRILL.fault("n3", "disk failed", "failed to start", "because of an error", "are damaged", "clean shutdown");
         Path failing = Files.writeString(directory.resolve("n3.slow"), "-1");
         soon(() -> {
             cluster.node(1).put("/v1/kv/carts/bob", "tea");
@@ -353,7 +367,7 @@ class DoctorIT {
         });
         Files.delete(failing);
         assertThat(awaitFinding("CRITICAL: n3 is down.*The disk failed.*Read-only"))
-                .doesNotContain("is restarting");
+                .doesNotContain("has announced a stop");
 
         remount(sick, "ro");
         try {
@@ -369,13 +383,14 @@ class DoctorIT {
     @Order(12)
     void a_node_restarts_with_another_cluster_key() throws Exception {
         TestNode sick = cluster.node(3);
+        DRILL.fault("n3", "keys differ", "clean shutdown");
         sick.kill9();
         sick.with("--cluster-key-file=" + Files.writeString(directory.resolve("other.key"), "k".repeat(32)))
                 .start();
 
         assertThat(awaitFinding("CRITICAL: n3 is running.*cluster keys differ"))
-                .doesNotContain("is down", "is restarting");
-        soon(() -> assertThat(sick.get("/v1/cluster/doctor").body())
+                .doesNotContain("is down", "has announced a stop");
+        soon(() -> assertThat(DRILL.ask(sick))
                 .contains("not-accepted", "cluster keys differ")
                 .doesNotContain("is down", "remove"));
         assertThat(sick.get("/q/health/ready").body()).containsPattern("waitingFor.*no other member accepts it");
@@ -389,6 +404,7 @@ class DoctorIT {
     @Test
     @Order(13)
     void a_node_dies() throws InterruptedException {
+        DRILL.fault("n3");
         cluster.node(3).kill9();
 
         awaitFinding("CRITICAL: n3 is down.*announced no stop");
@@ -399,6 +415,7 @@ class DoctorIT {
     @Test
     @Order(14)
     void a_stream_stalls_without_a_majority() throws InterruptedException {
+        DRILL.fault("n2");
         cluster.node(2).kill9();
         soon(() -> assertThat(
                         cluster.node(1).put("/v1/kv/orders/bob?w=1", "tea").statusCode())
@@ -410,6 +427,8 @@ class DoctorIT {
     @Test
     @Order(15)
     void nodes_return_with_a_wrong_clock_other_settings_and_short_lived_certificates() throws Exception {
+        // The short-lived certificates are those of all nodes.
+        DRILL.fault("n1").fault("n2", "clean shutdown").fault("n3", "is not trusted");
         assertThat(Program.run(directory, "tls", "renew", file("tls"), "--days=3")
                         .status())
                 .isZero();
@@ -448,6 +467,7 @@ class DoctorIT {
     private static String awaitFinding(String pattern) {
         AtomicReference<String> printed = new AtomicReference<>();
         soon(() -> {
+            DRILL.ask(cluster.node(1));
             Program.Run run = doctor("admin.key");
             printed.set(run.out().replaceAll("\\s+", " "));
             assertThat(printed.get()).as(run.err()).containsPattern(pattern);

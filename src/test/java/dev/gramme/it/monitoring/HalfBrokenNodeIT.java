@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HalfBrokenNodeIT {
     private static final String READY = "/q/health/ready";
-    private static final String DOCTOR = "/v1/cluster/doctor";
+    private static final Drill DRILL = new Drill().fault("n3");
     private static final int BRIDGE_PORT = FreePorts.next();
     private static final int RELAY_PORT = FreePorts.next();
     private static final List<TestNode> NODES = new ArrayList<>();
@@ -106,14 +106,12 @@ class HalfBrokenNodeIT {
                     .contains("DOWN", "Allow inbound connections to 127.0.0.1:" + RELAY_PORT));
             assertThat(NODES).map(node -> node.status(READY)).containsExactly(200, 200, 503);
             awaitFinding("n3 is (not responding|degraded)");
-            soon(() -> assertThat(sick.get(DOCTOR).body()).contains("inbound-blocked"));
+            soon(() -> assertThat(DRILL.ask(sick)).contains("inbound-blocked"));
         } finally {
             relay = new Relay().forward(RELAY_PORT, BRIDGE_PORT);
         }
         sick.awaitReady();
-        soon(() -> assertThat(healthy.get(DOCTOR).body())
-                .contains("\"from\":\"n3\"")
-                .doesNotContain("\"unreachable\":[\""));
+        soon(() -> assertThat(DRILL.ask(healthy)).contains("\"from\":\"n3\"").doesNotContain("\"unreachable\":[\""));
     }
 
     @Test
@@ -124,7 +122,7 @@ class HalfBrokenNodeIT {
         try {
             soon(() -> {
                 healthy.put("/v1/kv/photos/" + UUID.randomUUID(), value);
-                assertThat(healthy.get(DOCTOR).body())
+                assertThat(DRILL.ask(healthy))
                         .containsPattern("to n3 queue up at .* lack bandwidth")
                         .doesNotContain("is down");
             });
@@ -169,6 +167,7 @@ class HalfBrokenNodeIT {
                     .during(Duration.ofSeconds(10))
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> healthy.status(READY) == 200);
+            DRILL.fault("n2").ask(healthy);
             assertThat(healthy.log()).doesNotContain("Allow inbound connections");
         } finally {
             peers.forEach(TestNode::resume);
@@ -176,7 +175,7 @@ class HalfBrokenNodeIT {
     }
 
     private static void awaitFinding(String pattern) {
-        soon(() -> assertThat(healthy.get(DOCTOR).body()).containsPattern(pattern));
+        soon(() -> assertThat(DRILL.ask(healthy)).containsPattern(pattern));
     }
 
     private static void soon(ThrowingRunnable assertion) {

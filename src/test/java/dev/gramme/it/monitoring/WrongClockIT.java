@@ -58,6 +58,7 @@ class WrongClockIT {
             soon(() -> assertThat(Program.run(directory, "doctor", "--url", healthy.url())
                             .out())
                     .contains("The clock is not trusted on n3", "NTP"));
+            new Drill().fault("n3", "is not trusted").ask(healthy);
 
             setClock("+0");
             wrong.awaitAnswer(HEALTH, 200);

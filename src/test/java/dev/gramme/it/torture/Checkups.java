@@ -4,6 +4,7 @@ import dev.gramme.api.Json;
 import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.Diagnosis.Finding;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.monitoring.Drill;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
@@ -39,7 +40,10 @@ final class Checkups implements AutoCloseable {
             "unsecured",
             "hot-key",
             "many-siblings",
+            "backup-failed",
             "backup-overdue",
+            "restart-loop",
+            "empty-directory",
             "disk-damage",
             "disk-filling",
             "requests-refused");
@@ -48,7 +52,7 @@ final class Checkups implements AutoCloseable {
     private static final Set<String> EFFECTS =
             Set.of("requests-failing", "slow-requests", "task-stalled", "stream-lag", "purge-blocked", "no-report");
 
-    private interface Drill {
+    private interface LastingFault {
         void run(TestNode victim, TestNode other) throws Exception;
     }
 
@@ -114,6 +118,7 @@ final class Checkups implements AutoCloseable {
             Diagnosis diagnosis = Json.read(answer.body().getBytes(StandardCharsets.UTF_8), Diagnosis.class);
             return Optional.of(diagnosis.findings().stream()
                     .filter(finding -> !STANDING.contains(finding.rule()))
+                    .filter(finding -> !finding.title().endsWith("without a clean shutdown"))
                     .toList());
         } catch (UncheckedIOException | IOException isDown) {
             return Optional.empty();
@@ -131,7 +136,7 @@ final class Checkups implements AutoCloseable {
                 : List.of(freeze);
     }
 
-    private Fault drill(String name, Drill drill) {
+    private Fault drill(String name, LastingFault fault) {
         return new Fault(name + ", until the doctor names it", () -> {
             List<TestNode> nodes = stage.shuffledNodes();
             if (isStrict) {
@@ -141,7 +146,7 @@ final class Checkups implements AutoCloseable {
                         Awaitility.await().during(SILENCE).atMost(PATIENCE),
                         findings -> findings.stream().noneMatch(Checkups::isAlarm));
             }
-            drill.run(nodes.getFirst(), nodes.getLast());
+            fault.run(nodes.getFirst(), nodes.getLast());
         });
     }
 
@@ -188,12 +193,24 @@ final class Checkups implements AutoCloseable {
                         "did not name " + names + " in time",
                         asked,
                         Awaitility.await().atMost(limit()),
-                        findings -> findings.stream().anyMatch(isRight)),
+                        findings -> {
+                            checkTruth(findings, names, asked);
+                            return findings.stream().anyMatch(isRight);
+                        }),
                 Thread::startVirtualThread);
         while (!named.isDone()) {
             step.happen();
         }
         named.join();
+    }
+
+    /** Logs the untruths among the findings. Only a strict campaign has waited for those of earlier faults to end. */
+    private void checkTruth(List<Finding> findings, List<String> culprits, TestNode asked) {
+        if (isStrict) {
+            Drill drill = new Drill();
+            culprits.forEach(drill::fault);
+            drill.untruths(findings).forEach(untruth -> log.missed(untruth, asked));
+        }
     }
 
     private void expect(String otherwise, TestNode asked, ConditionFactory waiting, Predicate<List<Finding>> holds) {
