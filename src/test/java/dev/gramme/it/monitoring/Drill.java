@@ -30,9 +30,9 @@ public final class Drill {
             Pattern.compile("can't reach|[Ll]inks? (from|among)| between |differ by|the same");
 
     /** On a host that is busy or nearly full, this is true of healthy members too. */
-    private static final Pattern BUSY_HOST = Pattern.compile(
-            "stands out|is slow or unsteady|links? .*are slow"
-                    + "|TCP packets are|holds back|% full|is not responding|fsync|is degraded: .*(paused|CPU|behind|overdue|typically takes|so late)");
+    private static final Pattern BUSY_HOST = Pattern.compile("stands out|is slow or unsteady|links? .*are slow"
+            + "|TCP packets are|holds back|% full|is not responding|fsync"
+            + "|is degraded: .*(paused|CPU|behind|overdue|typically takes|so late)");
 
     /** Words that state a cause, wherever they appear outside a finding's list of possible ones. */
     private static final Pattern CLAIMS = Pattern.compile("keys differ|loses packets|rolled back|empty data directory"

@@ -139,6 +139,7 @@ class HalfBrokenNodeIT {
         try {
             soon(() -> assertThat(Terminal.run("doctor", "--url", healthy.url()).out())
                     .contains("Large messages are lost on the links of n3"));
+            DRILL.check(Terminal.run("doctor", "--json", "--url", healthy.url()).out());
             soon(() -> {
                 NODES.subList(0, 2).forEach(node -> node.put("/v1/kv/photos/" + UUID.randomUUID(), value));
                 assertThat(sick.get(READY).body()).contains("DOWN", "lose large ones");
