@@ -108,22 +108,4 @@ class EndpointTest {
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.body()).isEqualTo("healthy: " + root.getAuthority());
     }
-
-    @Test
-    void only_a_browser_is_led_from_the_root_to_the_console() throws Exception {
-        HttpResponse<String> browser = rootFor("text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8");
-        // Java's HttpURLConnection sends this by default.
-        HttpResponse<String> library = rootFor("text/html, image/gif, image/jpeg, */*; q=0.2");
-
-        assertThat(browser.statusCode()).isEqualTo(302);
-        assertThat(browser.headers().firstValue("Location")).hasValue("console/");
-        assertThat(library.body()).startsWith("healthy: ");
-    }
-
-    private HttpResponse<String> rootFor(String accepted) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create(dynamo.client().url() + "/"))
-                .header("Accept", accepted)
-                .build();
-        return dynamo.client().http().send(request, HttpResponse.BodyHandlers.ofString());
-    }
 }

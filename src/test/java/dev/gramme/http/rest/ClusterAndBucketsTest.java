@@ -214,6 +214,27 @@ class ClusterAndBucketsTest {
     }
 
     @Test
+    void only_a_browser_is_led_from_the_root_to_the_console() {
+        String browser = "text/html,application/xhtml+xml,application/xml;q=0.9,*/*;q=0.8";
+        // Java's HttpURLConnection sends this by default.
+        String library = "text/html, image/gif, image/jpeg, */*; q=0.2";
+
+        given().redirects()
+                .follow(false)
+                .header("Accept", browser)
+                .get("/")
+                .then()
+                .statusCode(302)
+                .header("Location", "console/");
+        given().redirects()
+                .follow(false)
+                .header("Accept", library)
+                .get("/")
+                .then()
+                .header("Location", nullValue());
+    }
+
+    @Test
     void the_console_is_a_page_that_loads_nothing_from_elsewhere() {
         given().redirects().follow(false).get("/console").then().statusCode(308).header("Location", "console/");
         given().get("/console/")
