@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /** Starts this node's {@linkplain LinkProbe probes}, and answers those of its peers. Any thread; never blocks. */
 public final class LinkProbes {
     /**
-     * What a {@link LinkProbe} has found.
+     * The result of a {@link LinkProbe}.
      *
      * @param error why the connection failed or ended; empty if it did neither
      * @param bootId of the process that has answered; 0 if none has

@@ -51,8 +51,8 @@
  * <h2>Security</h2>
  *
  * <p>The bridge works in one direction, so a challenge is not possible. Instead, each frame has an HMAC or a GMAC under
- * the cluster key, which covers sender and receiver ({@link dev.gramme.transport.seal}). An attacker who can read the network can
- * replay a frame to its original receiver. That does no harm, because every message may arrive twice.
+ * the cluster key, which covers sender and receiver ({@link dev.gramme.transport.seal}). An attacker who can read the
+ * network can replay a frame to its original receiver. That does no harm, because every message may arrive twice.
  *
  * <p>{@linkplain TlsConnections TLS} encrypts the traffic. Both sides present a {@linkplain dev.gramme.tls
  * certificate}. While a cluster moves to TLS, nodes that have it also accept and use plain connections: the first bytes

@@ -6,7 +6,7 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** What the members have found when they tried their links and each other's addresses. */
+/** The results of the members' probes of their links, and of each other's addresses. */
 @RegisterForReflection
 @Schema
 public record Probes(

@@ -23,8 +23,8 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code gramme doctor}: prints the diagnosis that a node makes of its cluster, with the findings of a {@link ProbeRun}, and optionally writes a
- * {@link BundleFile}.
+ * {@code gramme doctor}: prints the diagnosis that a node makes of its cluster, with the findings of a
+ * {@link ProbeRun}, and optionally writes a {@link BundleFile}.
  */
 @Command(
         name = "doctor",

@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public final class AddressRules {
     /**
-     * What the command has found at a URL.
+     * The result of the command's request to a URL.
      *
      * @param run of the node that has identified itself; empty if none has
      * @param failure why none has

@@ -146,7 +146,7 @@ final class LargeMessageBlock {
                 && 1 + healthy.stream().filter(id -> !id.equals(asker)).count() >= writeQuorum;
     }
 
-    /** What was observed and what to check, while this node must not be ready. */
+    /** The observation and the things to check, while this node must not be ready. */
     synchronized Optional<String> problem() {
         return state != State.BLOCKED
                 ? Optional.empty()
