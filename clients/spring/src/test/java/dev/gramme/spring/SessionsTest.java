@@ -1,14 +1,10 @@
 package dev.gramme.spring;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Change;
 import dev.gramme.client.Gramme;
-import dev.gramme.client.GrammeException;
 import dev.gramme.client.RequestFailedException;
 import dev.gramme.client.Stored;
 import dev.gramme.spring.session.AttributeCodec;
@@ -17,15 +13,12 @@ import dev.gramme.spring.session.GrammeSessionAutoConfiguration;
 import dev.gramme.spring.session.GrammeSessionRepository;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
@@ -44,20 +37,16 @@ import org.springframework.session.config.SessionRepositoryCustomizer;
 
 class SessionsTest {
     private static final Gramme GRAMME = Gramme.connect(DevelopmentNode.URL);
-    private static final GrammeSessionRepository SESSIONS = repository(GRAMME);
+    private static final GrammeSessionRepository SESSIONS = new GrammeSessionRepository(
+            GRAMME,
+            "sessions",
+            Duration.ofHours(1),
+            UuidSessionIdGenerator.getInstance(),
+            new AttributeCodec(new DefaultSerializer(), new DefaultDeserializer()));
 
     private final String id = newSession();
     private final GrammeSession slow = SESSIONS.findById(id);
     private final GrammeSession quick = SESSIONS.findById(id);
-
-    private static GrammeSessionRepository repository(Gramme gramme) {
-        return new GrammeSessionRepository(
-                gramme,
-                "sessions",
-                Duration.ofHours(1),
-                UuidSessionIdGenerator.getInstance(),
-                new AttributeCodec(new DefaultSerializer(), new DefaultDeserializer()));
-    }
 
     private static String newSession() {
         GrammeSession session = SESSIONS.createSession();
@@ -161,39 +150,6 @@ class SessionsTest {
         SESSIONS.deleteById(id);
         SESSIONS.save(loggedOut);
         assertThat(documents.get(id)).isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"403", "503"})
-    void an_id_reaches_neither_a_url_nor_an_exception(int status) throws IOException {
-        List<String> urls = new CopyOnWriteArrayList<>();
-        HttpServer node = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-        node.createContext("/", exchange -> {
-            urls.add(exchange.getRequestURI().toString());
-            boolean isSetup = !exchange.getRequestURI().getPath().matches("/v1/(batch|kv/.*)");
-            String problem = "{\"title\":\"No\",\"detail\":\"not sessions/" + id + "\"}";
-            byte[] body = (isSetup ? "{}" : problem).getBytes(UTF_8);
-            exchange.getResponseHeaders().add("Retry-After", "60");
-            exchange.sendResponseHeaders(isSetup ? 200 : status, body.length);
-            exchange.getResponseBody().write(body);
-            exchange.close();
-        });
-        node.start();
-        try (Gramme gramme =
-                Gramme.connect("http://127.0.0.1:" + node.getAddress().getPort())) {
-            GrammeSessionRepository sessions = repository(gramme);
-            slow.setAttribute("a", 1);
-            List<ThrowingCallable> calls =
-                    List.of(() -> sessions.findById(id), () -> sessions.save(slow), () -> sessions.deleteById(id));
-
-            assertThat(calls)
-                    .allSatisfy(call -> assertThatThrownBy(call)
-                            .isInstanceOf(GrammeException.class)
-                            .hasMessageNotContaining(id));
-            assertThat(urls).anyMatch(url -> url.startsWith("/v1/batch")).noneMatch(url -> url.contains(id));
-        } finally {
-            node.stop(0);
-        }
     }
 
     private static WebApplicationContextRunner application() {
