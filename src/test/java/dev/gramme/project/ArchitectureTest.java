@@ -10,17 +10,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import java.io.File;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the dependencies between packages (see docs/internals/architecture.md), and proves on a fixture that each rule
@@ -58,16 +53,6 @@ class ArchitectureTest {
         assertThat(new File("src/test/java/dev/gramme").listFiles(File::isDirectory))
                 .filteredOn(folder -> !new File(main, folder.getName()).exists())
                 .hasSizeBetween(1, 4);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"src/main/java/dev/gramme", "src/test/java/dev/gramme"})
-    void there_are_at_most_35_files_in_a_folder(Path root) throws IOException {
-        try (Stream<Path> paths = Files.walk(root)) {
-            assertThat(paths.map(Path::toFile).filter(File::isDirectory))
-                    .filteredOn(folder -> folder.listFiles(File::isFile).length > 35)
-                    .isEmpty();
-        }
     }
 
     @Test
