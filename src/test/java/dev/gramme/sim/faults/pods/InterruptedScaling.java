@@ -61,15 +61,15 @@ final class InterruptedScaling {
         settleAt(6, "after the missing pods are back");
     }
 
-    /** A full disk holds the change up until all pods have read the size 0. */
+    /** A stalled disk holds the change up until all pods have read the size 0. A full one would get it withdrawn. */
     private void stopWhileShrinking() {
         beginChange(3, set::needsOperator);
         cluster.disturbed();
-        pod(1).fillDisk();
+        long stallMillis = dice.between(1_500, 3_000);
+        pod(1).disk().stall(stallMillis * Timeline.MILLI);
         set.scale(0);
-        pass(dice.between(1_500, 3_000));
+        pass(stallMillis);
         cluster.disturbed();
-        pod(1).freeDisk();
         await(() -> cluster.nodes().stream().noneMatch(SimNode::isUp), "the pods do not stop at size 0");
         set.scale(3);
         await(set::isSettled, set::needsOperator, "the set does not settle at 3 pods after a stop during the move");
