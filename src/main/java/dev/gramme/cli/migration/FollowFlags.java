@@ -98,11 +98,12 @@ final class FollowFlags {
         }
         long perSecond = unitsPerSecond(capacity, TableDescription.readCapacity(found), warn);
         TokenBucket units = new TokenBucket(perSecond, System.nanoTime());
-        // With items of 4 KiB, a page of each segment takes the capacity of two seconds.
+        // A page of each segment takes the capacity of two seconds.
         return new SourceTable(
                 new TableClient(transport, parts.group(2), shown, () -> Retries.within(giveUp)),
                 found.path("KeySchema").findValuesAsText("AttributeName"),
-                Math.clamp(perSecond / 4, 1, MAX_PAGE_ITEMS),
+                MAX_PAGE_ITEMS,
+                Math.max(1, perSecond / 4),
                 used -> pay(units, used));
     }
 

@@ -121,7 +121,7 @@ final class LiveMigration implements LiveCopy.Effects {
         List<String> keyNames = table.key().names();
         return new TableRepair(
                 source,
-                new SourceTable(target, keyNames, TARGET_PAGE_ITEMS, used -> {}),
+                new SourceTable(target, keyNames, TARGET_PAGE_ITEMS, Integer.MAX_VALUE, used -> {}),
                 () -> target.count(Long.MAX_VALUE, count -> show(count + " items of the table counted")),
                 keyNames,
                 this,

@@ -23,14 +23,21 @@ public final class SourceTable implements LiveSource {
 
     private final TableClient client;
     private final List<String> keyNames;
-    private final int pageItems;
+    private final int maxPageItems;
+    private final long pageUnits;
     private final LongConsumer pay;
+    private volatile int pageItems;
 
-    /** @param pay receives the read capacity units of each read, and may wait */
-    public SourceTable(TableClient client, List<String> keyNames, int pageItems, LongConsumer pay) {
+    /**
+     * @param pageUnits about how many read capacity units a page of a Scan should cost
+     * @param pay receives the read capacity units of each read, and may wait
+     */
+    public SourceTable(TableClient client, List<String> keyNames, int maxPageItems, long pageUnits, LongConsumer pay) {
         this.client = client;
         this.keyNames = keyNames;
-        this.pageItems = pageItems;
+        this.maxPageItems = maxPageItems;
+        this.pageUnits = pageUnits;
+        this.pageItems = Math.clamp(pageUnits, 1, maxPageItems);
         this.pay = pay;
     }
 
@@ -160,16 +167,24 @@ public final class SourceTable implements LiveSource {
 
     @Override
     public Items scan(int segment, Item afterKey) {
+        int limit = pageItems;
         ObjectNode request = client.request()
                 .put("ConsistentRead", true)
                 .put("Segment", segment)
                 .put("TotalSegments", CopyPosition.SEGMENTS)
-                .put("Limit", pageItems);
+                .put("Limit", limit);
         if (!afterKey.equals(Item.EMPTY)) {
             request.set("ExclusiveStartKey", WireItems.json(afterKey));
         }
         Items page = client.call("Scan", request, answer -> itemPage(answer, afterKey));
-        pay.accept(units(page.items().stream().mapToLong(Item::itemBytes).sum()));
+        long bytes = page.items().stream().mapToLong(Item::itemBytes).sum();
+        if (bytes > 0) {
+            // A page costs at least a unit, so short pages of small items would waste most of a low capacity. They grow
+            // gradually, because the next items may be larger.
+            long fitting = pageUnits * BYTES_PER_UNIT * page.items().size() / bytes;
+            pageItems = Math.clamp(fitting, 1, Math.min(2 * limit, maxPageItems));
+        }
+        pay.accept(units(bytes));
         return page;
     }
 

@@ -11,6 +11,7 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.ItemChange;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Value;
+import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.tools.rest.LeasedPosition;
 import dev.gramme.tools.rest.RestClient;
@@ -27,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class LiveMigrationTest {
@@ -99,8 +102,31 @@ class LiveMigrationTest {
                 "the source",
                 () -> Retries.within(Duration.ZERO));
 
-        assertThatThrownBy(() -> new SourceTable(table, List.of("id"), 1, used -> {}).scan(0, Item.EMPTY))
+        assertThatThrownBy(() -> new SourceTable(table, List.of("id"), 1, 1, used -> {}).scan(0, Item.EMPTY))
                 .hasMessageContainingAll("{\"id\":{\"S\":\"7\"}}", "Item size");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 39", "4000, 1"})
+    void a_page_of_a_scan_grows_until_it_uses_the_unit_that_it_costs(int textBytes, int pageItems) {
+        Value text = new Value.Text("x".repeat(textBytes));
+        TableClient.Transport endless = (target, id, body) -> {
+            ObjectNode answer = TableClient.object();
+            for (int i = StoredItems.parse(body).path("Limit").asInt(); i > 0; i--) {
+                answer.withArray("Items")
+                        .add(WireItems.json(change(7, "t", text).item()));
+            }
+            return new TableClient.Answer(200, StoredItems.bytes(answer));
+        };
+        TableClient table = new TableClient(endless, "orders", "the source", () -> Retries.within(Duration.ZERO));
+        SourceTable source = new SourceTable(
+                table, List.of("id"), 250, 1, used -> assertThat(used).isOne());
+
+        assertThat(IntStream.range(0, 10)
+                        .map(page -> source.scan(0, Item.EMPTY).items().size())
+                        .toArray())
+                .startsWith(1)
+                .endsWith(pageItems);
     }
 
     @Test
@@ -130,7 +156,7 @@ class LiveMigrationTest {
 
             try (LeasedPosition saved = LeasedPosition.acquire(nodes, SavedPosition.BUCKET, "copy", GIVE_UP)) {
                 LiveMigration standby = new LiveMigration(
-                        new SourceTable(source, List.of("id"), 10, used -> {}), first, nodes, saved, GIVE_UP);
+                        new SourceTable(source, List.of("id"), 10, 10, used -> {}), first, nodes, saved, GIVE_UP);
                 assertThatThrownBy(() -> standby.run(false, false)).hasMessageContaining("was deleted");
             }
             assertThat(target.count(1, count -> {})).isZero();

@@ -64,7 +64,7 @@ final class SimulatedImport implements LiveCopy.Effects, TableReader {
             long beganMillis = aws.nowMillis;
             return new Retries(0, failure -> aws.nowMillis - beganMillis < GIVE_UP_MILLIS);
         });
-        return new SourceTable(client, KEY_NAMES, 4, used -> units += used);
+        return new SourceTable(client, KEY_NAMES, 4, 4, used -> units += used);
     }
 
     void rounds(int count) {
