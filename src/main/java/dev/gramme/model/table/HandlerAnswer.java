@@ -76,6 +76,12 @@ public record HandlerAnswer(int status, boolean isFunctionError, Bytes body) {
     }
 
     private static boolean mentionsFailure(String text, JsonNode json) {
+        if (json.isArray()) {
+            // Either the bare list of failures, or the events that the handler returns, whose data may say anything.
+            return json.valueStream()
+                    .anyMatch(each -> !members(each, IDENTIFIER).isEmpty()
+                            || !members(each, FAILURES).isEmpty());
+        }
         // The emulator reports a timeout as plain text with the status 200.
         return text.contains("Task timed out")
                 || FAILURES.matcher(text).find()

@@ -31,6 +31,8 @@ class HandlerAnswerTest {
         0 | 200 | {"batchItemFailures":[{"itemIdentifier":""}]}
         0 | 200 | {"batchItemFailures":[{"itemIdentifier":null}]}
         0 | 200 | [{"itemIdentifier":"b"}]
+        0 | 200 | [{"batchItemFailures":[{"itemIdentifier":"b"}]}]
+        3 | 200 | [{"key":"a","json":{"item_identifier":7,"log":"Task timed out"}}]
         0 | 200 | {"batchIt
         0 | 200 | {"ErrorType":"KeyError"}
         3 | 200 | {"Success":true,"ErrorMessage":""}
