@@ -156,6 +156,7 @@ class ImportFormsTest {
                 new Form("UTF-16 of Windows", "a.csv", utf16("\ufeff" + text, "LE"), List.of(), cafe, ""),
                 new Form("UTF-16, big end first", "a.csv", utf16("\ufeff" + text, "BE"), List.of(), cafe, ""),
                 new Form("UTF-16 without a mark", "a.csv", utf16(text, "LE"), List.of(), cafe, ""),
+                new Form("one line of it", "a.csv", utf16("a,b\r\n", "LE"), List.of(), Map.of("a", "b"), ""),
                 new Form("a Windows code page", "a.csv", windows, List.of("--encoding", "windows-1252"), cafe, ""),
                 new Form("a code page nobody has named", "a.csv", windows, List.of(), Map.of(), "--encoding"),
                 new Form(

@@ -72,13 +72,15 @@ record Encoding(Charset charset, int markBytes) {
     /** Whether this is rather text of one byte per letter, whose few zeros lie on one side by chance. */
     private static boolean hasStrayZeros(byte[] first, Charset utf16) {
         String bytes = new String(first, StandardCharsets.ISO_8859_1);
+        if (4 * bytes.chars().filter(each -> each == 0).count() > first.length) {
+            return false;
+        }
         if (bytes.lines().count() > 2 && new String(first, utf16).lines().count() == 1) {
             return true;
         }
         // UTF-16 with few zeros is in another script, whose bytes are control characters or invalid in UTF-8.
         String text = new String(first, StandardCharsets.UTF_8);
-        return 4 * bytes.chars().filter(each -> each == 0).count() <= first.length
-                && text.chars().limit(text.length() - 1L).noneMatch(each -> each == '\ufffd')
+        return text.chars().limit(text.length() - 1L).noneMatch(each -> each == '\ufffd')
                 && text.chars().allMatch(each -> each >= ' ' || "\0\t\r\n".indexOf(each) >= 0);
     }
 }
