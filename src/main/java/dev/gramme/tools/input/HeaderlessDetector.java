@@ -126,6 +126,9 @@ final class HeaderlessDetector {
         boolean comesFirst = holdsForMost(asNamed, 0, hasOther);
         boolean isWider = other.width > named.width;
         boolean isSteadier = named.rows < CsvLayoutDetector.MIN_RIVAL_SHARE * other.rows && !options.emptyValues();
+        if (hasCommas && !isSteadier && isKeyWithListOfNumbers(named, asNamed)) {
+            return false;
+        }
         if ((isSteadier && (hasCommas || comesFirst || isWider)) || (hasCommas && explainsCommas(asOther, DECIMAL))) {
             return true;
         }
@@ -138,6 +141,14 @@ final class HeaderlessDetector {
         return holdsForMost(asNamed, CsvRows.indexOf(options.columns(), fields.key()), hasOther)
                 || holdsForMost(asNamed, 0, cell -> mixesNumbersAndText(cell, other.delimiter))
                 || (isWider && explainsCommas(asOther, DECIMAL, PROSE));
+    }
+
+    /** Such as {@code 7,10;20;30}, whose key would otherwise be the decimal 7,10. */
+    private boolean isKeyWithListOfNumbers(Shape shape, List<Row> rows) {
+        return shape.width == 2
+                && CsvRows.indexOf(options.columns(), fields.key()) == 0
+                && holdsForMost(rows, 0, cell -> cell.matches("\\d+"))
+                && holdsForMost(rows, 1, cell -> cell.matches("[\\d;]+"));
     }
 
     private static boolean holdsForMost(List<Row> rows, int column, Predicate<String> test) {

@@ -123,6 +123,7 @@ class ImportWholeRowsTest {
         1,red;green;blue                            ! id,n   ! 1
         1, red;green;blue                           ! id,n   ! 1
         1,10.0.0.1;10.0.0.2;10.0.0.3                ! id,n   ! 1
+        1,10;20;30                                  ! id,n   ! 1
         red;green;blue,1                            ! n,id   ! 1
         Lee, Ann, Jr;1                              ! n,id   ! 1
         """)
