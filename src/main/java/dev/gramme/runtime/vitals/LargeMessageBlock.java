@@ -92,11 +92,15 @@ final class LargeMessageBlock {
     }
 
     /**
-     * Chooses the members to probe from a shuffled list. Doubtful links come first, but get only half of the places, or
-     * a few bad peers would look like most of a large cluster.
+     * Chooses the members to probe from a shuffled list. Doubtful links come first, but get only half of the places, and
+     * healthy ones get the rest, or a few bad or dead peers would look like most of a large cluster.
      */
     synchronized List<NodeId> choose(List<NodeId> shuffled) {
-        return Stream.concat(shuffled.stream().filter(this::isDoubtful).limit(MAX_PROBED / 2), shuffled.stream())
+        return Stream.of(
+                        shuffled.stream().filter(this::isDoubtful).limit(MAX_PROBED / 2),
+                        shuffled.stream().filter(healthy::contains),
+                        shuffled.stream())
+                .flatMap(peers -> peers)
                 .distinct()
                 .limit(MAX_PROBED)
                 .toList();
@@ -131,7 +135,9 @@ final class LargeMessageBlock {
                 passed++;
             }
         }
-        if (losing.size() < MIN_BAD_LINKS || losing.size() <= passed) {
+        // While any link works, silent peers count as good ones, or a peer's death could tip the balance.
+        boolean isMostlyLosing = passed == 0 || 2 * losing.size() > results.size();
+        if (losing.size() < MIN_BAD_LINKS || !isMostlyLosing) {
             state = State.CLEAR;
         } else if (state != State.CLEAR && results.values().stream().anyMatch(LinkProbes.Result::serves)) {
             state = State.BLOCKED;

@@ -168,6 +168,22 @@ class LargeMessageBlockTest {
     }
 
     @Test
+    void several_bad_nodes_make_no_healthy_one_unready_even_if_another_dies() {
+        for (int size : List.of(5, 7, 10, 12, 30)) {
+            int bad = Math.min(4, (size - 1) / 2);
+            Cluster cluster = new Cluster(size, size);
+            cluster.loses = (from, to) -> from < bad || to < bad;
+            for (int second = 0; second < 120; second++) {
+                if (second == 60) {
+                    cluster.dead.add(size - 1);
+                }
+                assertThat(cluster.run(1).unready()).as("of %d", size).allMatch(node -> node < bad);
+            }
+            assertThat(cluster.unready()).as("of %d", size).hasSize(bad);
+        }
+    }
+
+    @Test
     void whichever_links_go_bad_some_node_is_always_ready() {
         for (int seed = 0; seed < 300; seed++) {
             Cluster cluster = new Cluster(3 + seed % 4, seed);
