@@ -17,12 +17,15 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A timer that checks the disk's free space, its speed and the progress of a rebuild (the refilling of partitions that
- * may have lost data) every few seconds, and logs what has changed. It keeps the last reading of the free space for the
- * metrics, which must not wait for a file system that hangs.
+ * Timers that check the disk's free space, its speed and the progress of a rebuild (the refilling of partitions that
+ * may have lost data), and log what has changed. The last reading of the free space is kept for the metrics and the
+ * control plane, which must not wait for a file system that hangs.
  */
 final class StorageWatch implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 5_000;
+
+    /** An automatic ring change is withdrawn by this reading, and a copy can take the whole reserve within seconds. */
+    private static final long SPACE_INTERVAL_MILLIS = 1_000;
 
     private final Path directory;
     private final NodeStorage storage;
@@ -38,6 +41,7 @@ final class StorageWatch implements AutoCloseable {
     private volatile DiskSpace space;
     private volatile boolean isFull;
     private long timer = -1;
+    private long spaceTimer = -1;
 
     StorageWatch(Path directory, NodeStorage storage, AntiEntropy antiEntropy, NodeMetrics metrics, Vertx vertx) {
         this.directory = directory;
@@ -61,6 +65,7 @@ final class StorageWatch implements AutoCloseable {
 
     void start() {
         timer = PeriodicTimer.startNow(vertx, INTERVAL_MILLIS, this::poll);
+        spaceTimer = PeriodicTimer.startNow(vertx, SPACE_INTERVAL_MILLIS, this::pollSpace);
     }
 
     void statusChanged(StorageStatus status) {
@@ -83,6 +88,9 @@ final class StorageWatch implements AutoCloseable {
     private void poll() {
         logRebuild();
         diskLog.update(DiskSpeed.of(storage.fsyncTimes()));
+    }
+
+    private void pollSpace() {
         if (isAskingDisk.compareAndSet(false, true)) {
             vertx.executeBlocking(this::askDisk, false)
                     .onSuccess(found -> {
@@ -106,5 +114,6 @@ final class StorageWatch implements AutoCloseable {
     @Override
     public void close() {
         vertx.cancelTimer(timer);
+        vertx.cancelTimer(spaceTimer);
     }
 }

@@ -33,7 +33,7 @@ public final class Inodes {
     public Inodes(Supplier<Sensors.Use> counter, long nowNanos) {
         this.counter = counter;
         this.countedNanos = nowNanos;
-        this.pauseSeconds = 1; // Keeps the first count out of the node's start.
+        this.pauseSeconds = 4; // Keeps the first count out of the node's start.
     }
 
     public Sensors.Use latest() {

@@ -142,6 +142,19 @@ class RoomForAutomaticChangesTest extends EvictionFixture {
     }
 
     @Test
+    void a_change_is_not_locked_by_a_reading_of_the_free_space_that_is_older_than_the_copy() {
+        transfers = false;
+        kill(4);
+        setDisk(3, LARGE_MIB, 1_500);
+        run(2);
+        transfers = true;
+        run(2);
+        setDisk(3, LARGE_MIB, 500);
+        run(5);
+        assertThat(topology().latest().version()).isOne();
+    }
+
+    @Test
     void a_partition_that_was_smaller_than_its_estimate_delays_nothing() {
         transfers = false;
         kill(4);

@@ -59,9 +59,9 @@ final class ChangeProgress {
         return shortage(intake -> intake.missingBytes() - intake.largestMissingBytes());
     }
 
-    /** Whether everything fits, even if none of the missing data has arrived since the reports. */
+    /** Whether everything fits, even if the free space was measured before any of the data had arrived. */
     boolean certainlyFits() {
-        return shortage(Intake::missingBytes).isEmpty();
+        return shortage(Intake::bytes).isEmpty();
     }
 
     /** As {@link #certainShortage}, for reports that were made after the copying had ended. */

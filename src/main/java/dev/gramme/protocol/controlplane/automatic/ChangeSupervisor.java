@@ -28,6 +28,9 @@ public final class ChangeSupervisor {
     /** The nodes measure their storage once a second, so it is no use asking more often. */
     private static final long INTERVAL_NANOS = 1_000_000_000L;
 
+    /** A node renews its report once a second, with a reading of the free space that may be another second old. */
+    private static final long READING_AGE_NANOS = 2 * INTERVAL_NANOS;
+
     /** After this time, a survey ends without the reports that are missing. */
     private static final long SURVEY_NANOS = 2_000_000_000L;
 
@@ -172,7 +175,7 @@ public final class ChangeSupervisor {
             state = State.COPIED;
             copiedNanos = nowNanos;
         }
-        long finalNanos = copiedNanos + INTERVAL_NANOS;
+        long finalNanos = copiedNanos + READING_AGE_NANOS;
         boolean isFinal = nowNanos >= finalNanos && haveAllReported(cluster, finalNanos);
         Optional<Shortage> shortage = progress.finalShortage();
         if (shortage.isEmpty() && (isFinal || (haveAllReported(cluster, recentNanos) && progress.certainlyFits()))) {
