@@ -4,10 +4,12 @@ import static dev.gramme.protocol.controlplane.ControlCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
+import dev.gramme.protocol.controlplane.automatic.LastAttempt;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
 import dev.gramme.protocol.message.Message.StorageReport;
 import dev.gramme.protocol.message.StagedChange;
@@ -209,6 +211,21 @@ class RoomForAutomaticChangesTest extends EvictionFixture {
         assertThat(cluster.at(3).snapshot().ring().staged())
                 .extracting(StagedChange::node)
                 .containsExactly(node(1));
+    }
+
+    @Test
+    void an_attempt_whose_proposal_was_lost_in_a_crash_does_not_hold_back_the_same_change_by_an_operator() {
+        transfers = false;
+        followLeaveOfFourth();
+        Proposal.Id lost = Objects.requireNonNull(topology().proposal()).id();
+        transfers = true;
+        start("aaaa", PERIOD_SECONDS);
+        cluster.at(2).plane.resume(new LastAttempt(1, lost, new TreeMap<>()));
+
+        stage(Kind.LEAVE, 4);
+        commit();
+        run(5);
+        assertThat(topology().settled().version()).isEqualTo(2);
     }
 
     private void followLeaveOfFourth() {

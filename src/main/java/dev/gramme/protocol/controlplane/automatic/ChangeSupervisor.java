@@ -138,7 +138,10 @@ public final class ChangeSupervisor {
             return;
         }
         if (!isInProgress(mine, ring.newestTopology())) {
+            // The change has ended, or a crash has lost its proposal. An operator's commit could then get the same id,
+            // and must not be held back.
             state = State.IDLE;
+            ring.allowLock();
             return;
         }
         if (!isInProgress(mine, ring.topology())) {
