@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Objection;
 import dev.gramme.protocol.codec.Formats;
@@ -153,10 +154,16 @@ public final class ClusterAdmin {
             }
         }
         if (dead.isEmpty()) {
+            Predicate<NodeId> isDown =
+                    node -> liveness.getOrDefault(node, Liveness.UP).state() == Liveness.State.DOWN;
+            String wayOut = transition.topology().requiredMembers().stream()
+                    .filter(isDown)
+                    .findFirst()
+                    .map(node -> RemovalAdvice.after(node, transition.topology(), isDown))
+                    .orElse("");
             return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
                     + " is about to complete and can't be cancelled any more: wait for it (`gramme cluster"
-                    + " status`), then plan again. If it waits for a member that is permanently gone: `gramme"
-                    + " cluster remove --force`");
+                    + " status`), then plan again" + wayOut);
         }
         return planner().planExclusions(mine, dead, staged.wanted());
     }

@@ -2,6 +2,7 @@ package dev.gramme.protocol.controlplane.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -415,11 +416,14 @@ class ClusterAdminTest {
         Proposal locked = proposal();
         assertContains(ask(new ClusterCommand.Cancel()).refusal(), "about to complete");
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 300, null));
-        assertContains(ask(new ClusterCommand.Plan()).refusal(), "about to complete", "remove --force");
+        String whileAllAreUp = ask(new ClusterCommand.Plan()).refusal();
+        assertContains(whileAllAreUp, "about to complete");
+        assertFalse(whileAllAreUp.contains("remove"), whileAllAreUp);
         allPublish(Phase.LOCKED, N4);
         assertEquals(Phase.LOCKED, agreement.topology().phase());
         down(N4);
         assertContains(waitingFor(), "n4 (down)", "gramme cluster remove --force n4");
+        assertContains(ask(new ClusterCommand.Plan()).refusal(), "If n4 is permanently gone", "remove --force n4");
         assertEquals("", stage(StagedChange.Kind.REMOVE, N4, 0, null));
         assertContains(commit().warnings().toString(), "completes without waiting for [n4]", "n4 is still in ring 2");
         assertTrue(proposal().id().isSameChange(locked.id()));
