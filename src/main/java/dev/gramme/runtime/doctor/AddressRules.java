@@ -77,7 +77,9 @@ public final class AddressRules {
                 + member.id() + " with the right `--advertise-http`.";
         String observed = "From this machine: " + describe(answer) + ".";
         if (memberBehind(answer).isPresent()
-                || (answer.isStranger() && probes.members().stream().anyMatch(this::isFound))) {
+                || (answer.isStranger()
+                        && !isForwardedToHost(member)
+                        && probes.members().stream().anyMatch(this::isFound))) {
             findings.add(
                     member.id(),
                     member.id() + " advertises " + member.url() + ", but was not found there",
@@ -140,7 +142,7 @@ public final class AddressRules {
         return report.reachedUrls().stream().anyMatch(reached -> failsAtItself || !reached.equals(witness.id()));
     }
 
-    /** A container may advertise a port on its host's loopback, which no other container can reach. */
+    /** A container may advertise a port on its host's loopback, which means something else on any other machine. */
     private static boolean isForwardedToHost(Probes.Target member) {
         return isLoopback(member.url().replaceFirst(".*://", "")) && !isLoopback(member.bridge());
     }

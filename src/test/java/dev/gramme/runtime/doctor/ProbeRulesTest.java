@@ -168,7 +168,10 @@ class ProbeRulesTest {
         urlHost = "localhost";
         answers.put("n3", REFUSED);
         reachesUrl = (from, to) -> !to.equals("n3");
+        only(Rule.NOT_PROBED);
 
+        // The operator has a tunnel to some of the ports, and uses this one for something else.
+        answers.put("n3", new Answer("", "the server there does not identify itself", true));
         only(Rule.NOT_PROBED);
     }
 
