@@ -58,8 +58,7 @@ final class ConnectionFailure {
                     || cause instanceof NotSslRecordException
                     || (cause instanceof SSLException
                             && String.valueOf(cause.getMessage()).contains(ALERT))) {
-                return describe(failure)
-                        + ". Both nodes need --tls with valid certificates of the same CA, and correct clocks";
+                return describe(failure) + ". " + PeerStatus.TLS_REMEDY;
             }
         }
         return "";

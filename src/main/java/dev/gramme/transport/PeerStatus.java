@@ -28,4 +28,11 @@ public record PeerStatus(
         boolean sendsWrongKey) {
     public static final String WRONG_KEY =
             "the cluster keys differ. Give both nodes the same --cluster-key-file, or without one, the same --cluster";
+
+    static final String TLS_REMEDY = "Both nodes need --tls with valid certificates of the same CA, and correct clocks";
+
+    /** Whether this {@link #refusal} is about keys or certificates. If so, it is unknown who has answered. */
+    public static boolean failsAuthentication(String refusal) {
+        return refusal.equals(WRONG_KEY) || refusal.endsWith(TLS_REMEDY);
+    }
 }

@@ -22,6 +22,11 @@ public final class RemovalAdvice {
     private static final Pattern SENTENCE =
             Pattern.compile("\\.? ?If (\\S+(?:, \\S+)*) (?:is|are)" + CONDITION + ".*?" + COMMIT);
 
+    /** The wordings of members before 0.9, which advise a removal without any of these checks. */
+    private static final Pattern UNCHECKED =
+            Pattern.compile("(?:\\.? ?If one is permanently gone, run|, or| or, if its disk is lost, run)"
+                    + " `gramme cluster remove --force [^`]+`(?:" + COMMIT + ")?");
+
     private RemovalAdvice() {}
 
     /**
@@ -58,7 +63,7 @@ public final class RemovalAdvice {
 
     /** Deletes the advice from another node's text, unless a reader who knows more agrees about all its members. */
     public static String keptOnlyIf(Predicate<List<String>> mayBeRemoved, String text) {
-        return SENTENCE.matcher(text)
+        return SENTENCE.matcher(UNCHECKED.matcher(text).replaceAll(""))
                 .replaceAll(advice -> mayBeRemoved.test(List.of(advice.group(1).split(", ")))
                         ? Matcher.quoteReplacement(advice.group())
                         : "");

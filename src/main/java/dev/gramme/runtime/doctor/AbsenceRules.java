@@ -5,6 +5,7 @@ import dev.gramme.api.cluster.Member;
 import dev.gramme.model.text.Units;
 import dev.gramme.runtime.doctor.Whereabouts.State;
 import dev.gramme.runtime.vitals.Vitals;
+import dev.gramme.transport.PeerStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +17,7 @@ final class AbsenceRules {
     private static final int MAX_ERRORS = 3;
     private static final String CRASHED = "It has crashed, or was killed, for example for lack of memory.";
     private static final String READ_LOGS = "Read its log and the kernel's (`dmesg`).";
+    private static final String NO_RESTARTS = " Don't restart further members until this is fixed.";
 
     private AbsenceRules() {}
 
@@ -33,12 +35,30 @@ final class AbsenceRules {
             if (away.state() == State.REFUSED) {
                 Explanation reported = Findings.quote(
                         away.witness() + " reports: ", away.absence().refusal());
-                findings.add(
-                        away.id(),
-                        away.id() + " is running, but it and " + away.witness() + " refuse each other",
-                        reported.withRemedy(reported.remedy() + " Don't restart further members until this is fixed."));
+                if (PeerStatus.failsAuthentication(away.absence().refusal())) {
+                    reportUnidentified(away, reported, findings);
+                } else {
+                    findings.add(
+                            away.id(),
+                            away.id() + " is running, but it and " + away.witness() + " refuse each other",
+                            reported.withRemedy(reported.remedy() + NO_RESTARTS));
+                }
             }
         }
+    }
+
+    /** The node at the member's address has another key or certificate, so it can't prove that it is the member. */
+    private static void reportUnidentified(Whereabouts away, Explanation reported, Findings findings) {
+        String id = away.id();
+        findings.add(
+                id,
+                away.witness() + " and the node at the address of " + id + " refuse each other",
+                reported.possibly(
+                                List.of(
+                                        id + " is running, and the key or certificate of one side is wrong.",
+                                        id + " has stopped, and a node of another cluster has taken its address."),
+                                "Run `ss -ltnp` on its machine to see which process listens there.")
+                        .withRemedy("If it is " + id + ": " + reported.remedy() + NO_RESTARTS));
     }
 
     static void down(Evidence evidence, Findings findings) {
@@ -125,7 +145,8 @@ final class AbsenceRules {
                 member.id() + " is down or cut off",
                 seen.possibly(
                                 List.of(
-                                        "Its machine is off, or its process is frozen.",
+                                        "It has crashed or is frozen, or its machine is off.",
+                                        "It can't start, because another program has taken its address.",
                                         "It runs, but the network is partitioned."),
                                 "Run `gramme doctor` on its machine. If that answers, the network is at fault.")
                         .withRemedy("Restart it or repair the network, and it will catch up. "

@@ -123,6 +123,8 @@ final class DiskRules {
         // Stopping a second member, or one of two, would take the majority of some keys' owners away.
         boolean mayStop = slow.size() == 1
                 && evidence.unreported().isEmpty()
+                && evidence.absentMembers().isEmpty()
+                && evidence.reportedLoads().values().stream().allMatch(load -> load.partitionsLacking() == 0)
                 && withRoom(evidence) == evidence.ringMembers().count()
                 && Math.min(withRoom(evidence), evidence.status().ring().replicas()) >= 3
                 && evidence.status().change() == null;

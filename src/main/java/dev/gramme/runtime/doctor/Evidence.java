@@ -112,9 +112,12 @@ public record Evidence(
         return 2 * reached > members.size();
     }
 
-    /** Whether no node that has reported reaches any of these, and the asked node is in a position to say so. */
+    /** Whether no node reaches any of these. That is known only if every member that may be running has reported. */
     boolean mayAdviseRemoval(List<String> nodes) {
         return reachesMajority()
+                && ringMembers()
+                        .allMatch(member -> facts.containsKey(member.id())
+                                || Whereabouts.of(member, this).isDown())
                 && nodes.stream()
                         .allMatch(node ->
                                 !facts.containsKey(node) && connectedTo(node).isEmpty())

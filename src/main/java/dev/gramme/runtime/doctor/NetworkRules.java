@@ -69,18 +69,34 @@ final class NetworkRules {
                 .withRemedy("If only the large pings are lost, lower the MTU of the interfaces to that of the path.");
     }
 
+    /** The receiver notices the damage, but the fault may lie at either end. So only a shared end is singled out. */
     static void damagedMessages(Evidence evidence, Findings findings) {
+        List<List<String>> links = new ArrayList<>();
+        List<String> observed = new ArrayList<>();
         evidence.facts().forEach((node, facts) -> {
-            if (facts.damagedFrames() instanceof Map<String, DamagedFrames.Count> bySender && !bySender.isEmpty()) {
-                List<String> counts = new ArrayList<>();
-                bySender.forEach((sender, count) -> counts.add(Units.count(count.frames(), "batch", "batches")
-                        + " from " + sender + " (the latest " + Units.seconds(count.secondsAgo()) + " ago)"));
-                findings.add(
-                        node,
-                        node + " has received damaged messages",
-                        damaged("It has rejected " + Findings.names(counts) + "."));
+            if (facts.damagedFrames() instanceof Map<String, DamagedFrames.Count> bySender) {
+                bySender.forEach((sender, count) -> {
+                    links.add(List.of(node, sender));
+                    observed.add(node + " has rejected " + Units.count(count.frames(), "batch", "batches") + " from "
+                            + sender + " (the latest " + Units.seconds(count.secondsAgo()) + " ago).");
+                });
             }
         });
+        if (links.isEmpty()) {
+            return;
+        }
+        List<String> ends =
+                links.stream().flatMap(List::stream).distinct().sorted().toList();
+        List<String> shared = ends.stream()
+                .filter(end -> links.stream().allMatch(link -> link.contains(end)))
+                .toList();
+        findings.add(
+                shared.size() == 1 ? shared : ends,
+                "Messages were damaged "
+                        + (shared.size() == 1
+                                ? "on the links of " + shared.getFirst()
+                                : "between " + Findings.names(ends)),
+                damaged(observed.stream().limit(MAX_QUOTED).collect(Collectors.joining(" "))));
     }
 
     static Explanation damaged(String observed) {

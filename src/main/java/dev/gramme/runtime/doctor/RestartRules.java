@@ -26,6 +26,7 @@ final class RestartRules {
     private static final String KILLED =
             "It was killed: by the kernel for lack of memory, by a supervisor, or by hand.";
     private static final String FAILED = "It stopped on an error, or ran out of heap.";
+    private static final String PLANNED = "Somebody has restarted it on purpose.";
     private static final String READ_LOGS =
             "Read the end of its previous log, and the kernel's (`dmesg`). On Kubernetes, run `kubectl describe pod`.";
 
@@ -41,14 +42,13 @@ final class RestartRules {
                 continue;
             }
             Explanation seen = Explanation.of("The latest start was " + Units.seconds(Collections.min(ages)) + " ago.");
-            if (own != null && !own.followsCrash()) {
-                seen = seen.alsoObserved("It followed a clean shutdown.")
-                        .possibly(
-                                List.of("Somebody has restarted it on purpose.", "Its liveness probe keeps failing."),
-                                READ_LOGS);
+            if (own == null) {
+                seen = seen.possibly(List.of(KILLED, FAILED, PLANNED), READ_LOGS);
+            } else if (own.followsCrash()) {
+                seen = seen.alsoObserved("It followed no clean shutdown.").possibly(List.of(KILLED, FAILED), READ_LOGS);
             } else {
-                seen = seen.alsoObserved(own == null ? "" : "It followed no clean shutdown.")
-                        .possibly(List.of(KILLED, FAILED), READ_LOGS);
+                seen = seen.alsoObserved("It followed a clean shutdown.")
+                        .possibly(List.of(PLANNED, "Its liveness probe keeps failing."), READ_LOGS);
             }
             findings.add(
                     member.id(),

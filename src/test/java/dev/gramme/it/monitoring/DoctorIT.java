@@ -388,7 +388,7 @@ class DoctorIT {
         sick.with("--cluster-key-file=" + Files.writeString(directory.resolve("other.key"), "k".repeat(32)))
                 .start();
 
-        assertThat(awaitFinding("CRITICAL: n3 is running.*cluster keys differ"))
+        assertThat(awaitFinding("CRITICAL: n[12] and the node at the address of n3 refuse.*cluster keys differ"))
                 .doesNotContain("is down", "has announced a stop");
         soon(() -> assertThat(DRILL.ask(sick))
                 .contains("not-accepted", "cluster keys differ")

@@ -70,7 +70,7 @@ class RulesTest {
             }
             case DAMAGED_MESSAGES -> {
                 cluster.damagedFrames.put("n1", new DamagedFrames.Count(3, 5));
-                yield "It has rejected 3 batches from n1 (the latest 5 s ago)";
+                yield "n2 has rejected 3 batches from n1 (the latest 5 s ago)";
             }
             case MISSING_ZONE -> {
                 cluster.zone = "default";

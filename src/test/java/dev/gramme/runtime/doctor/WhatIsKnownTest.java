@@ -10,7 +10,10 @@ import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.vitals.Absence;
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.runtime.vitals.Vitals.PeerView;
+import dev.gramme.transport.DamagedFrames;
+import dev.gramme.transport.PeerStatus;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Evidence that is missing or newer limits what the doctor states and advises. */
@@ -64,6 +67,62 @@ class WhatIsKnownTest {
     }
 
     @Test
+    void no_removal_is_advised_while_a_running_member_has_not_said_whom_it_reaches() {
+        silenceForLong();
+        Evidence evidence = cluster.evidence();
+        evidence.facts().remove("n3");
+        assertThat(Rule.diagnose(evidence).findings().toString())
+                .contains("n2 is down or cut off")
+                .doesNotContain("remove");
+    }
+
+    @Test
+    void the_removal_that_an_older_member_advises_is_not_passed_on() {
+        String remove = "`gramme cluster remove --force n3`";
+        cluster.problems.addAll(Rule.NODE_PROBLEM.problems(List.of(
+                "n3 (down) has not locked ring 2: bring it back, or " + remove,
+                "n3 can't read its store; repair or restart it or, if its disk is lost, run " + remove,
+                "n2 can't finish its rebuild. Start each of these nodes. If one is permanently gone, run " + remove
+                        + " and `gramme cluster commit`. Restore a backup afterwards")));
+        assertThat(text())
+                .contains("bring it back.", "restart it.", "these nodes. Restore")
+                .doesNotContain("gramme cluster");
+    }
+
+    @Test
+    void a_node_with_another_key_need_not_be_the_member() {
+        cluster.silence();
+        cluster.absence = new Absence("", PeerStatus.WRONG_KEY, true);
+        assertThat(titles()).containsExactly("n1 and the node at the address of n2 refuse each other");
+        assertThat(text()).contains("another cluster has taken its address", "If it is n2: Give both");
+    }
+
+    @Test
+    void a_silent_member_may_have_crashed_although_its_port_is_not_closed() {
+        cluster.silence();
+        assertThat(text()).contains("crashed", "another program");
+    }
+
+    @Test
+    void damage_is_not_blamed_on_the_members_that_notice_it() {
+        Evidence evidence = cluster.evidence();
+        cluster.damagedFrames.put("n3", new DamagedFrames.Count(3, 5));
+        assertThat(cluster.findings()).map(Finding::nodes).containsExactly(List.of("n2", "n3"));
+
+        NodeFacts receiver = cluster.evidence().facts().get("n2");
+        evidence.facts().putAll(Map.of("n1", receiver, "n2", receiver));
+        assertThat(Rule.diagnose(evidence).findings()).map(Finding::nodes).containsExactly(List.of("n3"));
+    }
+
+    @Test
+    void restarts_of_a_member_without_a_report_may_be_planned() {
+        cluster.silence();
+        cluster.standing = "leaving-for-restart";
+        cluster.secondsSinceRestarts = List.of(200L, 100L, 50L);
+        assertThat(text()).contains("restart-loop", "on purpose");
+    }
+
+    @Test
     void an_old_error_or_stop_does_not_explain_a_member_that_runs_again() {
         silenceForLong();
         cluster.lastHeardMillis = 60_000;
@@ -112,6 +171,17 @@ class WhatIsKnownTest {
         cluster.disk = new DiskSpeed(200, 0);
         assertThat(text()).contains("you can stop it");
         cluster.livenessOfN3 = "down";
+        assertThat(text()).contains("slow-disk").doesNotContain("you can stop it");
+    }
+
+    @Test
+    void a_slow_member_may_not_be_stopped_while_another_rebuilds_or_is_about_to_stop() {
+        cluster.disk = new DiskSpeed(200, 0);
+        cluster.standingOfN3 = "leaving-for-restart";
+        assertThat(text()).contains("slow-disk").doesNotContain("you can stop it");
+
+        cluster.standingOfN3 = "serving";
+        cluster.partitionsLacking = 1;
         assertThat(text()).contains("slow-disk").doesNotContain("you can stop it");
     }
 
