@@ -92,8 +92,8 @@ final class LargeMessageBlock {
     }
 
     /**
-     * Chooses the members to probe from a shuffled list. Doubtful links come first, but get only half of the places, and
-     * healthy ones get the rest, or a few bad or dead peers would look like most of a large cluster.
+     * Chooses the members to probe from a shuffled list. Doubtful links come first, but get only half of the places,
+     * and healthy ones get the rest, or a few bad or dead peers would look like most of a large cluster.
      */
     synchronized List<NodeId> choose(List<NodeId> shuffled) {
         return Stream.of(
