@@ -100,10 +100,14 @@ class Operation:
     """Those of a batch's operation."""
     older_body: bytes | None = None
     """The change without `asTimes`, if it has that."""
+    has_secret_key: bool = False
+    """Keeps the key out of the URL, which proxies log."""
 
     def having(self, **fields: Any) -> Operation:
         present = {name: each for name, each in {**self.fields, **fields}.items() if each is not None}
-        return Operation(self.op, self.bucket, self.key, self.sort, self.body, present, self.older_body)
+        return Operation(
+            self.op, self.bucket, self.key, self.sort, self.body, present, self.older_body, self.has_secret_key
+        )
 
     def changing(self, change: Change, sortable_times: bool = False) -> Operation:
         if not isinstance(change, Change):
@@ -144,7 +148,8 @@ class Operation:
     def to_request(self, quorum: str | None, *, returns_value: bool, **traits: Any) -> Request:
         is_dated = self.op == "delete" or self.body is not None
         traits.update(kind=self.op, is_write=self.op != "get", is_dated=is_dated, takes_timeout=True)
-        if "expires" in self.fields:  # Only a batch takes an exact expiry.
+        # Only a batch takes an exact expiry. It can neither renew a value nor return a patched one.
+        if "expires" in self.fields or (self.has_secret_key and self.op != "patch"):
             path = with_query("/v1/batch", {"quorum": quorum})
             return Request("POST", path, JSON_BODY, operations=[self.to_json()], **traits)
         names = "/".join(quote(name, safe="") for name in (self.key, self.sort) if name)

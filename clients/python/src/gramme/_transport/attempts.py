@@ -174,7 +174,7 @@ class Attempts:
 
     def _settle(self, attempt: _Attempt, answer: Answer) -> None:
         self._nodes.clock.heard(answer)
-        if answer.is_success and not self._request.is_write:
+        if answer.is_success and not self._request.is_write and not self._request.operations:
             self._nodes.judge(attempt.node, self._request.kind, answer, monotonic() - attempt.began)
             self._verdict, self._parts = answer, []
             return

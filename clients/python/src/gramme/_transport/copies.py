@@ -36,7 +36,9 @@ class Copies:
         if request.takes_timeout:
             millis = min(_MAX_NODE_TIMEOUT_MILLIS, max(1, int(1_000 * node_seconds)))
             path += f"{'&' if '?' in path else '?'}timeout={millis}"
-        if request.operations:
+        if request.operations and not self._key:
+            body = json.dumps(request.operations).encode()
+        elif request.operations:
             dated = {"attempt": dates} if dates else {}
             operations = [{**request.operations[i], "idempotencyKey": f"{self._key}-{i}", **dated} for i in parts]
             body = json.dumps(operations).encode()

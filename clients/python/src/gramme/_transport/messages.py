@@ -51,7 +51,7 @@ class Request:
     headers: Mapping[str, str] = field(default_factory=dict)
     body: bytes | None = None
     operations: Sequence[Mapping[str, Any]] = ()
-    """Writes of different keys, which are sent as a batch in place of the body."""
+    """Writes of different keys, or one read, which are sent as a batch in place of the body."""
     kind: str | None = None
     """Requests of one kind take about the same time, so they show which nodes are slow."""
     is_write: bool = False
