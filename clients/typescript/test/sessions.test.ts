@@ -160,3 +160,12 @@ test("an id reaches neither a URL nor an error", async (test) => {
     assert.doesNotMatch(inspect(result.reason), secret);
   }
 });
+
+test("the error of an iteration names no key", async () => {
+  const bucket = randomUUID();
+  const cache = new GrammeKeyvStore({ client, bucket, timeoutMillis: 10_000 });
+  await cache.set("open-sesame", 1);
+  const raw = client.bucket(bucket, { format: "text" });
+  for await (const { key } of raw.list()) await raw.put(key, "no JSON");
+  await assert.rejects(cache.iterator().next(), (error) => !inspect(error).includes("sesame"));
+});

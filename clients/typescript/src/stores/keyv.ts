@@ -134,12 +134,16 @@ export class GrammeKeyvStore extends EventEmitter {
     const bucket = await this.#bucket();
     const start = this.namespace === undefined ? (namespace ?? "") : "";
     const plain = this.#prefix + PLAIN;
-    for await (const { key, value } of bucket.list({ prefix: plain + start })) {
-      yield [String(key).slice(plain.length), value as Awaited<Value>];
-    }
-    for await (const { value: key } of bucket.list({ prefix: this.#prefix + NAME })) {
-      const value = String(key).startsWith(start) ? await this.get<Value>(String(key)) : undefined;
-      if (value !== undefined) yield [String(key), value];
+    try {
+      for await (const { key, value } of bucket.list({ prefix: plain + start })) {
+        yield [String(key).slice(plain.length), value as Awaited<Value>];
+      }
+      for await (const { value: key } of bucket.list({ prefix: this.#prefix + NAME })) {
+        const value = String(key).startsWith(start) ? await this.get<Value>(String(key)) : undefined;
+        if (value !== undefined) yield [String(key), value];
+      }
+    } catch (error) {
+      hidingKeys(this.#bucketName)(error);
     }
   }
 

@@ -19,7 +19,7 @@ export class SecretKeyspace<T> extends Keyspace<T> {
 /** Returns a handler for `catch` that throws its error again, without the keys of this bucket. */
 export function hidingKeys(bucket: string, key = ""): (error: unknown) => never {
   // URLs and nodes name a key after its bucket. The cursor of a listing contains the last key of the page before.
-  const named = new RegExp(`(?<=${bucket.replace(/[^\w-]/g, "\\$&")}/|[?&]cursor=)[^\\s:]+`, "g");
+  const named = new RegExp(`(?<=${bucket.replace(/[^\w-]/g, "\\$&")}/|[?&]cursor=)\\S*[^\\s:]`, "g");
   const redact = (text: string) =>
     (key.length < MIN_SECRET_LENGTH ? text : text.replaceAll(key, HIDDEN)).replace(named, HIDDEN);
   return (error) => {
