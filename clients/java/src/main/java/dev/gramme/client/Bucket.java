@@ -67,7 +67,7 @@ public class Bucket<T> {
     /**
      * Returns a view for Gramme's session store and caches, whose keys may be secrets. Its gets, puts, updates, patches
      * and deletes of one key leave that key out of their {@link GrammeException}s. They also keep it out of the URL,
-     * which proxies log, unless the value is large.
+     * which proxies log, unless the value has about a megabyte.
      */
     public Bucket<T> withSecretKeys() {
         return new Bucket<>(calls, tasks.through(view().withSecretKeys()));

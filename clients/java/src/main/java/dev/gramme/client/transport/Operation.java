@@ -31,6 +31,9 @@ public final class Operation {
     /** A node's default limit. It closes the connection of a larger PUT, but answers a batch with the reason. */
     private static final int MAX_VALUE_BYTES = 1 << 20;
 
+    /** A batch keeps a secret key out of the URL, but must pass a proxy that limits requests to 1 MiB. */
+    private static final int MAX_SECRET_BATCH_BYTES = 1_000_000;
+
     /** Proxies limit the request line and each header, often to 8 KiB. */
     private static final int MAX_LINE_BYTES = 2_048;
 
@@ -80,7 +83,7 @@ public final class Operation {
         String key = fields.path("key").asText();
         String bucket = fields.path("bucket").asText();
         return (key.length() < MIN_SECRET_CHARACTERS ? message : message.replace(key, "***"))
-                .replaceAll("(?<=" + Pattern.quote(bucket) + "/)[^\\s:]+", "***");
+                .replaceAll("(?<=" + Pattern.quote(bucket) + "/)\\S*[^\\s:]", "***");
     }
 
     public boolean isPut() {
@@ -94,7 +97,7 @@ public final class Operation {
     public Operation with(String field, String value) {
         int bytes = escapedBytes(value);
         if (bytes > value.length() && Request.hasLoneSurrogate(value)) {
-            throw new IllegalArgumentException("UTF-8 can't encode a lone surrogate in the value for " + path);
+            throw new IllegalArgumentException(redact("UTF-8 can't encode a lone surrogate in the value for " + path));
         }
         valueBytes = field.equals("text") ? bytes : valueBytes;
         fields.put(field, value);
@@ -153,10 +156,13 @@ public final class Operation {
         if (returnsValue()) {
             return true;
         }
+        if (hasSecretKey && size() <= MAX_SECRET_BATCH_BYTES) {
+            return false;
+        }
         if (isWrite() && size() > SharedBatches.MAX_BYTES) {
             return fitsHeaders() && Answer.bytes(fields).length <= MAX_VALUE_BYTES;
         }
-        return !hasSecretKey && (!isWrite() || isPlainPut());
+        return !isWrite() || isPlainPut();
     }
 
     /** Whether this is a put with nothing that a proxy might drop, normalise or refuse outside a body. */
