@@ -5,6 +5,7 @@ import dev.gramme.runtime.beans.NotReadyException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,9 @@ public final class ProblemReply {
 
     private static final Logger LOG = Logger.getLogger(ProblemReply.class);
     private static final int MAX_INSTANCE_CHARACTERS = 256;
+
+    /** A key may be a secret, such as a session's id, so the log gets only the bucket. */
+    private static final Pattern KEY = Pattern.compile("(/v1/(?:kv|explain)/[^/]+)/.+");
 
     private ProblemReply() {}
 
@@ -74,7 +78,10 @@ public final class ProblemReply {
             return Problem.of(ProblemKind.NOT_READY, String.valueOf(failure.getMessage()))
                     .withOutcome(Problem.FAILED);
         }
-        LOG.errorf(failure, "unexpected failure while answering %s", instance(uri));
+        LOG.errorf(
+                failure,
+                "unexpected failure while answering %s",
+                KEY.matcher(instance(uri)).replaceFirst("$1/***"));
         return Problem.of(ProblemKind.INTERNAL, "the node failed unexpectedly; its log has the cause");
     }
 
