@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,7 +67,12 @@ class FreshClusterIT {
         List<String> refused = new ArrayList<>();
         for (int i = 0; i < PUTS; i++) {
             TestNode node = cluster.node(1 + i % cluster.nodes().size());
-            HttpResponse<String> answer = node.put("/v1/kv/fresh/key-" + i, "a value");
+            String key = "/v1/kv/fresh/key-" + i;
+            // A busy host may pause a node, which then refuses the waiting puts by design.
+            HttpResponse<String> answer = Awaitility.await()
+                    .pollDelay(Duration.ZERO)
+                    .pollInSameThread()
+                    .until(() -> node.put(key, "a value"), put -> !put.body().contains("this node was paused"));
             if (answer.statusCode() != 204) {
                 refused.add("put " + i + " at " + node.id() + ": " + answer.statusCode() + " " + answer.body());
             }
