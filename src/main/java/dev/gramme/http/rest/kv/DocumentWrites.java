@@ -78,8 +78,8 @@ public final class DocumentWrites {
 
     /** The hint for a bucket that can't be patched. Commands and clients show it too, so it names no HTTP method. */
     public static String howToAllowChanges(String bucket) {
-        return "To keep JSON documents and counters in it, run: gramme bucket set " + bucket
-                + " --conflict-policy merge"
+        return "To keep JSON documents and counters in it, set its conflictPolicy to merge: gramme bucket set "
+                + bucket + " --conflict-policy merge"
                 + " (or --consistency strong, while it is empty). Otherwise, write the whole value.";
     }
 
