@@ -55,7 +55,10 @@ final class ByPath<T> {
         return fields.computeIfAbsent(path, p -> new ArrayList<>(2));
     }
 
-    /** Returns the lists at the path and within it. The caller may change them, but must bring nothing to life. */
+    /**
+     * Returns the lists at the path and within it. The caller may change them, but must not make a list live that had
+     * no live entry, because {@link #hasLiveWithin} remembers such paths and skips them.
+     */
     Collection<List<T>> within(String path) {
         return fields.subMap(path, endOf(path)).values();
     }

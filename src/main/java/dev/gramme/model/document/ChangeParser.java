@@ -58,7 +58,7 @@ final class ChangeParser {
                 case "increment" ->
                     json.forEachPath(name, path -> operations.add(new Operation.Increment(path, amount(json, path))));
                 case "add" -> json.forEachPath(name, path -> operations.add(new Operation.Add(path, json.oneOrMore())));
-                // ChangeCodec.appends looks only at the first operation.
+                // Appends go first, because ChangeCodec.appends looks only at the first operation.
                 case "append" ->
                     json.forEachPath(name, path -> operations.addFirst(new Operation.Append(path, json.oneOrMore())));
                 case "discard" ->

@@ -88,6 +88,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         List<RecentChanges.Group> unsettled = unsettledIn(all, other);
         LateCopies late = LateCopies.of(resent, all, this, other);
         if (unsettled.isEmpty()) {
+            // The usual case: no PUT needs settling. Copies that both documents know were joined by earlier merges.
             return late.joined(merged.withoutCopies(late.others(changes.repeatedIn(all, other.changes))));
         }
         List<List<Dot>> repeated = all.repeated();
@@ -96,12 +97,14 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         for (RecentChanges.Group write : unsettled) {
             merged = new UninformedWrite(merged, write, copies).settled();
         }
+        // Settling writes parts again and can bring back duplicates, so join the copies once more.
         return late.joined(merged.withoutCopies(late.others(repeated)));
     }
 
     /**
-     * Gives a part that a correction has brought back its long text, of which it had kept only the {@linkplain
-     * Leaf#trace trace}. If no source shows that text any longer, the part stays removed.
+     * Restores long texts. A correction may bring back a removed part that has kept only the {@linkplain Leaf#trace
+     * trace} of its text. That hash is not JSON, so take the text from a source that still has it. If none does, the
+     * part stays removed.
      */
     private Document withTexts(Document... sources) {
         if (parts.stream().noneMatch(Document::lacksText)) {
@@ -128,7 +131,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return part.isLive() && part.leaf().isHash();
     }
 
-    /** Returns the uninformed writes that one of the documents has yet to settle, and those that build on them. */
+    /**
+     * Returns the uninformed writes that one of the documents has yet to settle. The client of a later uninformed write
+     * may have read the result of such a write, which is about to change, so that later write is returned too.
+     */
     private List<RecentChanges.Group> unsettledIn(RecentChanges log, Document other) {
         List<RecentChanges.Group> unsettled = new ArrayList<>(0);
         Map<Long, Dot> firstByActor = new HashMap<>();
@@ -195,8 +201,11 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     /**
      * Whether this document has removed a part that only the other one contains: it has, if it has seen the change that
-     * wrote the part. The exception is an element of a set that the other document has made from an array which this
-     * one still holds as one value.
+     * wrote the part.
+     *
+     * <p>There is one exception. The other document may have turned an array into a set, whose elements keep the dot of
+     * the array. If this one still holds the array as one value, it has seen that dot but has never had the elements,
+     * so it has not removed them.
      */
     private boolean hasRemoved(Part part, ByPath<Part> arrays) {
         return context.covers(part.written().dot())
@@ -241,9 +250,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     }
 
     /**
-     * Returns the tallies with each retried increment counted once, as a client with this context reads them. If a
-     * change has reset a sum that includes one of the attempts, that attempt is the one that counts; otherwise the
-     * first.
+     * Returns the tallies with each retried increment counted once, as a client with this context reads them. Normally
+     * the first attempt counts. But a change may have replaced or removed the number after seeing only another attempt.
+     * Counting the first would bring the amount back, so the attempt that was reset is the one that counts.
      */
     private List<Tally> countedOnce(List<List<Dot>> repeated, CausalContext seen) {
         List<Tally> corrected = new ArrayList<>(tallies);
@@ -303,7 +312,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         // The client may have read only one copy of a repeated change.
         LateCopies late = LateCopies.of(resent, changes, this);
         List<List<Dot>> repeated = late.others(changes.repeated());
-        // If this change has cleared expired content, its client has not left that content unchanged, but writes it
+        // If the context already covers this change, the change has found expired content and cleared it. The fields
+        // that the client has not edited would then stay removed. So count the clearing as read, and they are written
         // again.
         Dot first = changed.getFirst().stamp().dot();
         CausalContext all = late.completing(isInformed && context.covers(first) ? read.withDot(first) : read);
@@ -311,6 +321,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         if (repeated.isEmpty() && late.changes().isEmpty()) {
             return editor.done(known, recent);
         }
+        // The write may have removed only one copy of a repeated part. Join the copies before the log is shortened,
+        // because that drops removed parts, whose removals the other copies may still need.
         Document edited = editor.done(known, changes);
         return late.joined(edited.withoutCopies(repeated))
                 .withTexts(this, edited)
@@ -345,6 +357,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * @param plain the key's values that are no part of the document
      */
     long counterBefore(Dot change, Stream<Dot> plain) {
+        // If the context already covers the change, as it does for a retry, it can't tell which counter came before.
+        // Search the history for it instead.
         long counter = (context.covers(change) ? changes.forgotten() : context).counterOf(change.actor());
         if (context.covers(change)) {
             Stream<Dot> written = parts.stream().map(part -> part.written().dot());

@@ -90,6 +90,7 @@ final class DocumentDecoder {
         return new RecentChanges(groups, forgotten, droppedTime);
     }
 
+    /** Whether the group is no real change, but the marker whose time is {@link RecentChanges#droppedTime}. */
     private static boolean isMarker(RecentChanges.Group group, CausalContext forgotten) {
         return group.size() == 1
                 && group.counters()[0] == 1

@@ -84,6 +84,8 @@ final class DocumentEditor {
                 .flatMap(operation ->
                         operation instanceof Operation.Write write ? write.leaves().stream() : Stream.empty())
                 .toList());
+        // An array with repeated elements has become a set, which would silently drop the repeats. This is checked
+        // last, because a discard in the same change may have removed these elements anyway.
         repeats.forEach((path, left) -> {
             if (!left.isEmpty()) {
                 throw refused(path, "it has repeated elements, which add would drop. Use append");
@@ -155,7 +157,7 @@ final class DocumentEditor {
         }
     }
 
-    /** An object stays when its last field is removed. */
+    /** An object is stored only as its fields, and would vanish with the last one. So write an empty object instead. */
     private void keepParent(String path) {
         String parent = path.substring(0, Math.max(0, path.lastIndexOf(Leaf.SEPARATOR)));
         if (!parent.isEmpty()
@@ -289,7 +291,8 @@ final class DocumentEditor {
         if (field == null && elements.isEmpty()) {
             parts.add(new Part(Leaf.value(path, Leaf.EMPTY_ARRAY), stamp));
         }
-        // The list stays in order also if this change has an early time, because it was delayed or a clock is wrong.
+        // This change may be older than the last element, because it was delayed or a clock is wrong. Elements are
+        // shown in the order of their stamps, so raise the time, or the new ones would not come last.
         Stamp place = new Stamp(stamp.dot(), Math.max(stamp.time(), field == null ? 0 : field.lastAppended() + 1));
         for (int i = 0; i < elements.size(); i++) {
             parts.add(new Part(new Leaf(path, Leaf.Kind.APPENDED, elements.get(i), i), place));
@@ -327,6 +330,7 @@ final class DocumentEditor {
                 isAnyLeft |= !isDiscarded;
             }
         }
+        // A set or list is stored as its elements, and would vanish with the last one. So write an empty array.
         if (!isAnyLeft) {
             parts.add(new Part(Leaf.value(path, Leaf.EMPTY_ARRAY), stamp));
         }

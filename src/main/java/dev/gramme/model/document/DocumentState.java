@@ -280,7 +280,8 @@ public final class DocumentState {
             throw new RefusedChangeException(
                     "the value is not a JSON document, so no part of it can be changed: replace it with PUT");
         }
-        // A write-back is compared with what the client has read.
+        // The client writes back a read that is older than the document's history. Nobody can tell which fields it has
+        // edited, and writing all of them would undo the changes since. So it must read again.
         if (change.isReadModifyWrite() && !seen.isEmpty() && !before.changes().canReconstruct(seen, state.context())) {
             throw new RefusedChangeException(Document.OUTDATED);
         }
@@ -302,9 +303,12 @@ public final class DocumentState {
     }
 
     /**
-     * Returns the expiry that holds for this change; 0 for never. The search for expired items removes a document by
-     * {@linkplain Expiry#now forcing its expiry}. A concurrent change wins over that, whichever of the two arrives
-     * first.
+     * Returns the expiry that holds for this change; 0 for never.
+     *
+     * <p>The scan for expired items removes a document by {@linkplain Expiry#now forcing its expiry}. A client may
+     * change the document at the same time, and its change must survive whichever of the two arrives first. So a forced
+     * expiry is refused if the document has changed since the scan read it, and it does not hold for a change whose
+     * client read the document before it.
      */
     private long expiryBefore(Action change, CausalContext seen) {
         boolean wasForced = expiresMillis == Expiry.FORCED_MILLIS;
@@ -374,6 +378,7 @@ public final class DocumentState {
         if (state.siblings().size() == 1
                 && isDocument(first)
                 && !first.content().tombstone()) {
+            // The usual case: there is nothing to merge, so take the stored JSON without decoding the history.
             return new VersionSet(state.context(), List.of(shown(first)), state.replaced());
         }
         if (policy == ConflictPolicy.MERGE) {

@@ -121,7 +121,8 @@ final class FieldView {
         if (array == null) {
             json.append('[');
         } else {
-            // The text of an array that is one value loses its closing bracket, so the JSON does not contain it.
+            // The closing bracket is cut off below. An array that is one value then no longer occurs in the JSON as it
+            // is stored, so its offset must not be noted.
             array.write(json, isSet() ? shown : new ShownTexts());
             json.setLength(json.length() - 1);
         }

@@ -14,9 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes {@linkplain ResentChanges resent changes} act once, although a document has forgotten one of their copies. The
- * result is the one that {@link Document#merge} reaches with a complete log, so replicas that meet the copies early and
- * late agree on which one counts. Two facts make up for the forgotten history:
+ * Makes {@linkplain ResentChanges resent changes} act once, although a document has forgotten one of their copies. For
+ * example, n1 applies an increment and falls silent, and the increment is resent to n2. When n1 returns, n2's copy has
+ * left the log, so a merge that relied on the log would count both.
+ *
+ * <p>The result here is the one that {@link Document#merge} reaches with a complete log, so replicas that meet the
+ * copies early and late agree on which one counts. Two facts make up for the forgotten history:
  *
  * <ul>
  *   <li>If a document has seen a copy and lacks one of its parts, that part was removed.
@@ -66,7 +69,10 @@ final class LateCopies {
                         .toList();
     }
 
-    /** Returns a client's context with all copies of the changes of which it has read one. */
+    /**
+     * Returns a client's context with all copies of the changes of which it has read one. Otherwise its PUT or DELETE
+     * would replace only that copy, and another one would show in its place.
+     */
     CausalContext completing(CausalContext seen) {
         CausalContext all = seen;
         for (List<Dot> dots : changes) {
@@ -85,6 +91,7 @@ final class LateCopies {
                 .flatMap(List::stream)
                 .allMatch(dot ->
                         sources.stream().allMatch(source -> source.context().covers(dot)));
+        // If every source already had all copies, an earlier merge has joined their parts.
         List<Part> parts = isKnownToAll ? document.parts() : new LateParts(changes, sources, document).joined();
         return new Document(document.context(), parts, tallies, document.changes());
     }
@@ -99,6 +106,8 @@ final class LateCopies {
             List<Dot> read = dots.stream().filter(seen::covers).toList();
             if (!read.isEmpty()) {
                 Set<String> paths = amountsOf(dots).keySet();
+                // A change may have replaced or removed the number after seeing only one copy. Counting another would
+                // bring the amount back, so prefer a copy that was reset.
                 Dot counted = read.stream()
                         .filter(dot -> !pathsKeeping(seen, dot, tallies).containsAll(paths))
                         .min(Tally.countedFirst(tallies))
@@ -131,7 +140,10 @@ final class LateCopies {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether a source counts none of the copies that it has, in favour of a further one that is forgotten. */
+    /**
+     * Whether a source counts none of the copies that it has, in favour of a further one that is forgotten. Counting
+     * one of these as well would double the amount.
+     */
     private boolean hasUnknownCopy(List<Dot> dots) {
         return sources.stream().anyMatch(source -> {
             List<Dot> held = dots.stream().filter(source.context()::covers).toList();

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Does for the parts of {@link LateCopies} what {@link RepeatedParts} does while the log is complete: a part goes if a
  * document that has only another copy has removed it there, and of equal parts that are left, the first stays.
+ *
+ * <p>For example, n1 adds "tea" and falls silent, and the change is resent to n2. A client discards "tea" at n2, which
+ * later forgets both changes. When n1 returns, n2 has never seen the dot of n1's part, so the basic merge keeps it. But
+ * n2 has seen another copy of the change and has no "tea", so it was removed.
  */
 final class LateParts {
     private final Map<Dot, List<Dot>> copies = new HashMap<>();
@@ -52,6 +56,7 @@ final class LateParts {
             if (gone == null || standsInFor(part, gone.source, staying)) {
                 parts.add(part);
             } else if (!gone.removals.isEmpty()) {
+                // The source still knows who removed its copy. If it has forgotten that, the part is simply left out.
                 parts.add(part.merge(new Part(part.leaf(), part.written(), gone.removals)));
             }
         }
@@ -76,9 +81,11 @@ final class LateParts {
                 .filter(removal -> !dots.contains(removal.by().dot()))
                 .distinct()
                 .toList();
+        // Uninformed writes may have removed the source's copy only to rewrite it. No client meant to remove it.
         if (!removals.isEmpty() && removals.stream().allMatch(removal -> wasOnlyRewritten(part, removal.by()))) {
             return null;
         }
+        // If the source shows no removal but has forgotten the change, assume that it has forgotten the removal too.
         boolean isForgotten = dots.stream().anyMatch(source.document.changes().forgotten()::covers);
         return removals.isEmpty() && !isForgotten ? null : new Removed(source, removals);
     }
@@ -109,7 +116,10 @@ final class LateParts {
                                         shown, part.written().dot())));
     }
 
-    /** The removal itself may be forgotten, or may have hit another copy of the rival. */
+    /**
+     * Whether the part may have replaced the rival. The removal that would prove it may be forgotten, so any earlier
+     * rival counts. So does a later one if the part's change has removed another copy of it.
+     */
     private boolean mayHaveReplaced(Part part, Part rival) {
         return rival.written().compareTo(part.written()) < 0
                 || merged.parts

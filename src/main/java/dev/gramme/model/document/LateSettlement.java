@@ -16,9 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrects a merge when the history that would settle an {@link UninformedWrite} is forgotten. A write that has left
- * the log replaces whatever its client had read and this document has never received. But if the other document has
- * settled the write and withdrawn a rewritten field, the original counts again: its increments before the merge
+ * Corrects a merge when the history that would settle an {@link UninformedWrite} is forgotten. For example, n1 has
+ * incremented a count to 11. A client reads the document there and writes it back at n2, which is cut off from n1, and
+ * so stores 11 as a new value. The network partition outlasts the log, and then there are two cases.
+ *
+ * <p>If n1 has never received the write, the merge would add its increments to the rewritten 11, and show 22. So a
+ * write that has left the log replaces whatever its client had read and its document has never received
+ * ({@link #prepared}).
+ *
+ * <p>If n1 has received the write and settled it, it has withdrawn the rewritten fields in favour of the originals,
+ * which n2 takes for replaced. The merge would lose both. So the original counts again: its increments before the merge
  * ({@link #prepared}), and its parts afterwards ({@link #withRewrittenFields}).
  */
 final class LateSettlement {
@@ -85,6 +92,7 @@ final class LateSettlement {
         return new Document(context, own.parts(), tallies, own.changes());
     }
 
+    /** Whether the part is shown, or may be shown again once the provisional writes that removed it are settled. */
     private boolean mayBeLive(Part part) {
         return !part.isRemovedBy(part.written())
                 && part.removals().stream()
@@ -100,10 +108,14 @@ final class LateSettlement {
 
     /** @param known this document's copy of the tally, if it has one */
     private @Nullable Tally tally(@Nullable Tally known, Tally theirs, CausalContext context) {
+        // The other document may have withdrawn a rewritten number in favour of this tally. The resets that came with
+        // the rewrite would then cancel the only copy of the amount, so they are taken back.
         boolean isOriginal =
                 withdrawn.contains(theirs.path()) && originals.covers(new Dot(theirs.actor(), theirs.since()));
         Tally kept = known == null ? theirs : known.withoutResets(reset -> isOriginal && isOverruled(reset, theirs));
         long received = known == null ? 0 : known.total().counter();
+        // The client of a forgotten write may have read increments that this document has never received. They would be
+        // added to the number that the write has set, so reset them now.
         Tally tally = forgotten.stream()
                 .map(write -> new Tally.Reset(theirs.lastKnownIn(write.read()), write.dot(0)))
                 .filter(reset -> reset.upTo().counter() > 0)

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** An index of parts by their fields, and by their {@linkplain RepeatedParts#place places}. */
+/**
+ * An index of parts by their paths, and by their <em>places</em>: parts have the same {@linkplain RepeatedParts#place
+ * place} if they are values of one field, or equal elements of it.
+ */
 record Places(Map<String, List<Part>> byPath, Map<Leaf, List<Part>> byPlace) {
     static Places of(List<Part> parts) {
         return new Places(
@@ -13,7 +16,11 @@ record Places(Map<String, List<Part>> byPath, Map<Leaf, List<Part>> byPlace) {
                 parts.stream().collect(Collectors.groupingBy(part -> RepeatedParts.place(part.leaf()))));
     }
 
-    /** Returns the parts of the leaf's field, apart from other elements. An array may be a value or elements. */
+    /**
+     * Returns the parts that compete with the leaf. An array may be stored as one value or as a set, so a value
+     * competes with all parts of its field, and a set element with equal elements and the field's values. An appended
+     * element competes only with equal ones.
+     */
     Stream<Part> rivalsOf(Leaf leaf) {
         return switch (leaf.kind()) {
             case VALUE -> byPath.getOrDefault(leaf.path(), List.of()).stream();

@@ -50,7 +50,8 @@ record ReadDocument(
     /** Whether the client saw the part. */
     boolean contains(Part part) {
         Dot written = part.written().dot();
-        // A part that the client knows at first hand is judged by its own context alone.
+        // The client of an uninformed write may have seen a removal that had not reached this client's node. If that
+        // node held the part, such a removal did not hide it, so only this client's own context counts.
         CausalContext known = direct.covers(written) ? direct : seen;
         return known.covers(written)
                 && (ignored.isEmpty() || !ignored.contains(part.id()))
@@ -61,7 +62,11 @@ record ReadDocument(
                         .isRemovedIn(known);
     }
 
-    /** Whether an unsettled write has made this removal only when it was carried out again. */
+    /**
+     * Whether the client read an uninformed write before it was settled, and the removal came only with the settlement.
+     * The write has then withdrawn its own part, or removed one that it had not replaced at first. The client's context
+     * covers the write, but the client still saw the part.
+     */
     private boolean cameLater(Removal removal, Part part) {
         CausalContext replaced = unsettled.get(removal.by().dot());
         return replaced != null
@@ -175,7 +180,8 @@ record ReadDocument(
                     unchanged.values.add(leaf.path());
                 }
             }
-            // Another client may have made a set of an array since. Its elements then have the dot of the array.
+            // The client has kept an array that is one value, and another client has made a set of it since. The
+            // elements have the dot of the array, so they count as read and would be removed. Keep them too.
             Set<Part.Id> arrays = read.parts()
                     .filter(part -> part.leaf().isValue() && unchanged.contains(part.leaf()))
                     .map(Unchanged::fieldAndDot)

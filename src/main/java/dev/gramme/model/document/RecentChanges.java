@@ -140,7 +140,10 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
         return all;
     }
 
-    /** Whether this is the earlier log with further groups at its end, and so also after its marker. */
+    /**
+     * Whether this is the earlier log with further groups at its end, so that {@link DocumentEncoder} can copy the
+     * earlier bytes. The new groups must also sort after the marker that it writes for {@link #droppedTime}.
+     */
     @SuppressWarnings("ReferenceEquality")
     boolean continues(RecentChanges earlier) {
         int size = earlier.groups.size();
@@ -165,7 +168,8 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
         if (forgotten.isEmpty()) {
             return 0;
         }
-        // Versions before 0.7 drop groups without noting their time.
+        // Versions before 0.7 drop groups without noting their time, so droppedTime may be too early. The oldest group
+        // that is still remembered is a second bound.
         long oldestTime = groups.stream()
                 .filter(group -> !(group.isUninformed() && isForgotten(group)))
                 .mapToLong(Group::time)
@@ -175,9 +179,11 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
     }
 
     /**
-     * Whether the document can be reconstructed as a client has read it, which must include all forgotten changes. A
-     * forgotten uninformed write stands in for the changes that it has replaced only until they arrive, because the
-     * merge may then withdraw its fields.
+     * Whether the document can be reconstructed as a client has read it, which must include all forgotten changes.
+     *
+     * <p>The client may know some of them only through a forgotten uninformed write that has replaced them. That is
+     * enough while they have not reached this replica. Once they have, the merge may have withdrawn the fields that the
+     * client read, and these would look like its edits.
      *
      * @param received the changes that have reached this replica
      */
@@ -207,7 +213,8 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
             int order = i == groups.size()
                     ? 1
                     : j == other.groups.size() ? -1 : Group.ORDER.compare(groups.get(i), other.groups.get(j));
-            // Of two copies, one may have lost its keys.
+            // If both logs have the group, one may keep it only as a forgotten uninformed write, without idempotency
+            // keys. Prefer the one that still recognises retries.
             all.add(order < 0 || (order == 0 && groups.get(i).keyHashes[0] != 0) ? groups.get(i) : other.groups.get(j));
             i += order <= 0 ? 1 : 0;
             j += order >= 0 ? 1 : 0;
@@ -294,6 +301,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
         Map<Dot, CausalContext> unsettled = new HashMap<>();
         for (Group group : groups) {
             if (group.isUninformed() && !isForgotten(group) && seen.covers(group.dot(0)) && !seen.covers(group.read)) {
+                // As in Document.knows: the client's node may have known the rest through other uninformed writes.
                 if (!seen.join(readBefore(group.read)).covers(group.read)) {
                     List<Group> known = groups.stream()
                             .filter(other -> seen.covers(other.dot(0)))
@@ -316,7 +324,8 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
         while (!groups.get(dropped).equals(added) && !isKept(groups.get(dropped), left, window, wallMillis)) {
             Group due = groups.get(dropped++);
             left -= due.size();
-            // After a day, the idempotency key may be used again.
+            // After a day, a client may use the idempotency key again, and its new change would be refused or taken for
+            // a retry. So such a group is dropped at once, without waiting for more to be due.
             isAnyOverdue |= due.keyHashes[0] != 0 && due.ageMillis(wallMillis) > RetryWindow.DAY_MILLIS;
         }
         return isAnyOverdue || (all - left) * KEPT_PER_DROPPED >= left ? groups.size() - dropped : groups.size();

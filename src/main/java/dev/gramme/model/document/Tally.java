@@ -98,9 +98,10 @@ record Tally(
     }
 
     /**
-     * Resets the increments that a document has seen although it lacks this tally: it has dropped its {@linkplain
-     * #isObsolete obsolete} copy. The last of them stands for the forgotten removal. If their sum is forgotten here,
-     * they count again.
+     * Returns the tally for a merge with a document that lacks it, and has the context {@code seen}. That document may
+     * have removed the number and later dropped its {@linkplain #isObsolete obsolete} copy, while the actor kept adding
+     * to this one. The removed increments would come back, so reset those that it has seen. The dot of the removal is
+     * forgotten, so that of the last increment stands for it. If their sum is forgotten here, they do count again.
      */
     Tally afterDropIn(CausalContext seen) {
         Point removed = lastKnownIn(seen);
@@ -162,7 +163,10 @@ record Tally(
         return lastKnownIn(seen).counter() > resetPointIn(seen).counter();
     }
 
-    /** Whether an increment that a client with this context has seen still counts. */
+    /**
+     * Whether an increment that a client with this context has seen still counts. If the sum that it has read is
+     * forgotten, this is certain only for a tally that was never reset.
+     */
     boolean keepsSomeOf(CausalContext seen) {
         return remembersSumIn(seen) ? lastKnownIn(seen).counter() > resetPoint().counter() : resets.isEmpty();
     }
@@ -302,7 +306,8 @@ record Tally(
     /** Drops the increments and resets that only a client that has not yet seen {@code seen} would need. */
     Tally forgetting(CausalContext seen) {
         long old = recent.lastUpTo(seen.contiguousCounterOf(actor));
-        // A forgotten increment is assumed to count, so forgetting only repeated ones would show a removed number as 0.
+        // If the tally is not live, all increments since its last reset are repeated ones. A forgotten increment is
+        // assumed to count, so forgetting these would show a removed number as 0. Keep them.
         long gone =
                 Math.max(forgotten, isLive() ? old : Math.min(old, resetPoint().counter()));
         int reset = 0;

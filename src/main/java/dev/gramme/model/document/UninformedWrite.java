@@ -58,9 +58,11 @@ final class UninformedWrite {
     }
 
     /**
-     * Returns the document after the write was carried out again. If the sum that the client read is forgotten, that
-     * number's increments stay as they are, because a reset would also cancel some that the client has not read. So do
-     * its values, if the write has set one: nobody can tell whether that was an edit.
+     * Returns the document after the write was carried out again.
+     *
+     * <p>The client may have read a sum that the document has forgotten since. Nobody can then tell whether it has
+     * edited that number, and a reset would also cancel increments that it has not read. So the number's increments
+     * stay as they are, and so do its values if the write has set one. Only the other fields are settled.
      */
     Document settled() {
         CausalContext seen = write.read().join(document.changes().readBefore(write.read()));
@@ -89,9 +91,9 @@ final class UninformedWrite {
     }
 
     /**
-     * Passes the removals of the write's numbers on to the values that its client had read. Edited or not, a number
-     * stood for these values, which must not reappear in its place. Another uninformed write may only have rewritten
-     * the number, so its removals don't count.
+     * Handles the numbers that can't be settled. A later change may have removed the value that the write has set. The
+     * values that the write's client had read would then reappear in its place, so they get that removal too. Removals
+     * by another uninformed write don't count, because it may only have rewritten the number.
      */
     private Stream<Part> withRemovalsPassedOn(Document numbers) {
         ReadDocument read = numbers.readBy(write.read());
@@ -147,8 +149,9 @@ final class UninformedWrite {
     }
 
     /**
-     * Leaves out the parts that an earlier settlement has found unchanged, if their originals are forgotten by now.
-     * They would look edited, and undo the changes that have removed these originals.
+     * Returns the JSON of the write, as far as it can still be compared. An earlier settlement may have found a part
+     * unchanged, and its original may have been removed and forgotten since. The part would now look edited, and undo
+     * that removal, so it is left out.
      */
     private List<Leaf> leavesToCompare(List<Part> own, ReadDocument read) {
         if (read.seen().covers(document.changes().forgotten())) {

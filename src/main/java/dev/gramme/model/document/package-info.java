@@ -2,10 +2,19 @@
  * JSON documents as conflict-free replicated data types (CRDTs). Clients of a bucket with the conflict policy {@code
  * merge} never see siblings.
  *
- * <p>The package decides what concurrent changes mean, and nothing else. A key still has the siblings of {@link
- * dev.gramme.model.version.VersionSet}. Each of them holds a whole document with its history ({@link
- * Document}), and {@link DocumentState} merges them for readers, and for the
- * coordinator of the next change. That change makes one version, which replaces exactly the siblings that were merged.
+ * <p>The package decides what concurrent changes mean, and nothing else. A key still has the siblings of a
+ * {@code VersionSet}. Each of them holds a whole document with its history ({@link Document}), and
+ * {@link DocumentState} merges them. For example, n1, n2 and n3 hold the cart
+ * <code>{"items":["pen"],"visits":1}</code>:
+ *
+ * <ol>
+ *   <li>At n1, a client discards "pen" and increments {@code visits}.
+ *   <li>At n2, which has not heard of that, another client adds "tea" and increments {@code visits}.
+ *   <li>n3 receives both versions and keeps them as siblings. Its readers get
+ *       <code>{"items":["tea"],"visits":3}</code>: n1 has seen the pen and removed it, but has never seen the tea, and
+ *       each node has counted its own increment.
+ *   <li>The next change at n3 is applied to the merged document. It makes one version, which replaces both siblings.
+ * </ol>
  *
  * <h2>Values and elements</h2>
  *
@@ -33,15 +42,16 @@
  *
  * <p>A client may read a document, change some of it, and write all of it back with {@code PUT}. Its context tells what
  * it has read. The parts that it has not changed stay as they are now, also if others have changed or removed them
- * since. For that a document remembers removed parts and earlier sums for a while ({@link
- * RecentChanges}). A client that comes later than that is refused, because nobody can tell what it
- * has changed.
+ * since. For that a document keeps a <em>log</em> of its latest changes ({@link RecentChanges}), and remembers removed
+ * parts and earlier sums until their changes leave the log and are <em>forgotten</em>. A client that comes later than
+ * that is refused, because nobody can tell what it has changed.
  *
  * <p>A node may have to carry out such a write without knowing all that the client has read, as in a network partition.
- * It then rewrites every field, and the write is carried out again when the rest becomes known ({@link
- * UninformedWrite}). A list that it has rewritten stays rewritten, because {@link WrittenLists} would need the texts of
- * elements that the write has removed. If the history has been forgotten by then, the fields stay rewritten, but none
- * is lost ({@link LateSettlement}).
+ * This <em>uninformed</em> write rewrites every field. When the rest becomes known, a merge <em>settles</em> the write:
+ * it carries it out again, and <em>withdraws</em> the fields that the client had not edited ({@link UninformedWrite}).
+ * A list that it has rewritten stays rewritten, because {@link WrittenLists} would need the texts of elements that the
+ * write has removed. If the history has been forgotten by then, the fields stay rewritten, but none is lost
+ * ({@link LateSettlement}).
  *
  * <h2>Expiry</h2>
  *
