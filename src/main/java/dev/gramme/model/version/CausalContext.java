@@ -249,6 +249,7 @@ public final class CausalContext {
             lowered[index] = dot.counter() - 1;
             return new CausalContext(actors, lowered, List.of());
         }
+        // No dot of the actor is left, and a counter can't be 0, so its entry goes.
         long[] otherActors = new long[actors.length - 1];
         long[] otherCounters = new long[otherActors.length];
         for (int from = 0, to = 0; from < actors.length; from++) {

@@ -31,7 +31,8 @@ final class ConflictRules {
         for (Version sibling : siblings) {
             winner = sibling.isLaterThan(winner) ? sibling : winner;
         }
-        // Another version of the winner's write may have been overridden or replaced. The write itself is still there.
+        // A retry may have given the winner's write a second version, which was overridden or replaced and has left an
+        // entry. The write itself is still current, so remove that entry.
         ReplacedWrites overridden = state.replaced().without(winner.content().idempotencyKey());
         for (Version sibling : siblings) {
             if (!VersionSet.isSameWrite(sibling, winner)

@@ -18,6 +18,8 @@ public final class HybridLogicalClock {
 
     /** Returns a reading above all earlier and observed ones that are not too far ahead. */
     public long tick(long wallMillis) {
+        // If the last reading is far in the future, the wall clock has been set back. Counting on from that reading
+        // would keep the clock ahead after its correction, so start again at the wall clock.
         last = isTooFarAhead(last, wallMillis) ? firstOf(wallMillis) : Math.max(last + 1, firstOf(wallMillis));
         return last;
     }

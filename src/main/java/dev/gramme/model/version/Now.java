@@ -33,7 +33,10 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
         return trust == Trust.CONFIRMED || trust == Trust.JUMPED;
     }
 
-    /** The time for steps that make an expiry permanent. Until it is confirmed, that is the start of 1970. */
+    /**
+     * The time for steps that make an expiry permanent. An unconfirmed clock may be far ahead and would destroy live
+     * values, so until it is confirmed, this is the start of 1970.
+     */
     public long confirmedMillis() {
         return isConfirmed() ? wallMillis : 1;
     }

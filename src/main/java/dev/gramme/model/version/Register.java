@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param lock null unless a transaction holds the key. It belongs to the accepted state too
  * @param changes the encoded writes that the bucket's change stream may not have published yet; empty unless the bucket
  *     has a stream with old and new values
- * @param plainPast the plain versions that were deleted or replaced before the key's first proposal. A member that was
- *     down may still hold them, and they must not pass for stray writes
+ * @param plainPast the <em>plain</em> versions, written without Paxos, that were deleted or replaced before the key's
+ *     first proposal. A member that was down may still hold them. They must not pass for stray writes, which a member
+ *     makes alone while it does not know that the bucket is strong
  */
 public record Register(
         Ballot accepted,
@@ -131,7 +132,8 @@ public record Register(
         if (!first.accepted.equals(second.accepted)) {
             return promising(first.accepted.isAbove(second.accepted) ? one : other, promised);
         }
-        // The other parts differ only if a fault has altered them, or an older member has dropped the plain past.
+        // Both have accepted the same ballot, so they normally agree. If a fault has altered one, choose by a
+        // fixed order, so that all replicas converge. An older member may have dropped the plain past, so join that.
         Bytes requests = first.requests.compareTo(second.requests) >= 0 ? first.requests : second.requests;
         KeyLock lock = LOCK_ORDER.compare(first.lock, second.lock) >= 0 ? first.lock : second.lock;
         Bytes changes = first.changes.compareTo(second.changes) >= 0 ? first.changes : second.changes;

@@ -127,6 +127,8 @@ public final class ReplacedWrites {
         if (resent.isEmpty() || size == 0 || idempotencyKey.isEmpty()) {
             return null;
         }
+        // Later writes may have pushed out the entry of a resent write. That write still counts as replaced, unless it
+        // is a day older than the newest entry, after which its idempotency key may be used again.
         ReplacedWrite older = resent.findReplaced(ReplacedWrite.hash(idempotencyKey));
         return older == null || isTooOld(older.time(), Math.max(older.time(), time(size - 1))) ? null : older;
     }
@@ -274,8 +276,9 @@ public final class ReplacedWrites {
     }
 
     /**
-     * Takes back the entries of {@code before} that look too old only beside one from a clock that was far ahead. They
-     * get a time close to that one.
+     * Takes back recent entries of {@code before}. If the newest entry comes from a clock that was far ahead, they look
+     * more than a day old in comparison, and the union has dropped them. With their own times they would be dropped
+     * again, so they are dated half a day before the newest.
      */
     ReplacedWrites keepingRecent(ReplacedWrites before, long nowMillis) {
         long margin = HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS / 2);

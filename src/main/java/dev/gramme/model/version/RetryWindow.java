@@ -18,7 +18,7 @@ public record RetryWindow(
         int strongRequests,
         int replacedWrites,
         int documentChanges) {
-    /** No key remembers a write for longer. */
+    /** No key needs to remember a write for longer. After this time, its idempotency key may be used again. */
     public static final long DAY_MILLIS = 86_400_000;
 
     public static final RetryWindow DEFAULT = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 16_384);

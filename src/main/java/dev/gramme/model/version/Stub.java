@@ -77,7 +77,10 @@ public final class Stub {
         return new Version(version.dot(), version.time(), stub, version.contiguous());
     }
 
-    /** A document stays whole, because a concurrent renewal also keeps the changes that only this version has. */
+    /**
+     * Whether the content may become a stub, and is large enough for that to pay. A document never does: another node
+     * may have renewed it concurrently, and the merge then needs the changes that only this version has.
+     */
     private static boolean canReplace(Content content) {
         if (content.expiresMillis() == 0 || content.value().isEmpty() || content.isOfDocument()) {
             return false;

@@ -194,7 +194,8 @@ public record VersionSet(
         if (version.content().idempotencyKey().isEmpty() || !isMissing(version)) {
             return this;
         }
-        // Not at the same time: the answer to a retry names this time, and must not look like that of the latest write.
+        // A retry of this write is answered with the entry's time. With the winner's own time, that answer would look
+        // like the one for the latest write, so stay one tick below.
         long time = Math.max(version.time(), latestTime() - 1);
         return new VersionSet(context, siblings, replaced.with(ReplacedWrite.of(version, time)));
     }
@@ -211,7 +212,8 @@ public record VersionSet(
     }
 
     /**
-     * Keeps a version from a clock that was far ahead from erasing the recent writes that an earlier state remembers.
+     * Keeps the recent writes that an earlier state remembers. A version from a clock that was far ahead makes them all
+     * look more than a day old. They would be forgotten, and a retry of one could bring back a deleted value.
      */
     public VersionSet rememberingRecent(VersionSet earlier, long nowMillis) {
         return register != null ? this : withReplaced(replaced.keepingRecent(earlier.replaced, nowMillis));

@@ -9,10 +9,19 @@
  * {@link Dot} identifies a write, and the {@link CausalContext} is the vector of the writes that came before. The
  * context is what a get returns and a put passes back, as in the paper.
  *
- * <p>The separation matters when one node coordinates concurrent writes. Suppose that two clients read a key at
- * {@code {A:1}}, and both write through node A. Plain vector clocks would label the results {@code {A:2}} and
- * {@code {A:3}}, so the second would seem to replace the first. Here they get the dots {@code A:2} and {@code A:3}. The
- * second writer's context {@code {A:1}} does not cover {@code A:2}, so both versions stay as siblings.
+ * <p>The separation matters when one node coordinates concurrent writes. For example, n1, n2 and n3 hold one version of
+ * a key, with the dot {@code n1:1}:
+ *
+ * <ol>
+ *   <li>Two clients read it, get the context {@code {n1:1}}, and both write through n1. Plain vector clocks would label
+ *       the results {@code {n1:2}} and {@code {n1:3}}, so the second would seem to replace the first.
+ *   <li>Here they get the dots {@code n1:2} and {@code n1:3}. The second writer's context does not cover {@code n1:2},
+ *       so both versions stay as siblings, on all three nodes.
+ *   <li>A client reads both, gets the context {@code {n1:3}}, and writes through n2. Its version {@code n2:1} replaces
+ *       both. n3 misses this write.
+ *   <li>Later n3 merges n2's state, whose context {@code {n1:3, n2:1}} covers the two siblings although it no longer
+ *       holds them. So they were replaced, and n3 drops them. It keeps {@code n2:1}, which it has never seen.
+ * </ol>
  *
  * <p>There are two more differences. The entries of a vector belong to <em>actors</em>, the identities under which
  * nodes number their writes, and a node may have several in its life. And Dynamo drops the oldest entry of a clock that
@@ -22,11 +31,10 @@
  *
  * <p>A <em>dot</em> names one write: the actor that minted it, and that actor's counter. A dot is never minted twice.
  *
- * <p>The state of a key is a {@link VersionSet}. It consists of the <em>siblings</em>, which are the
- * versions that no later write has replaced, and a <em>causal context</em>, which names all versions that the state has
- * ever contained. If a dot is in the context and its version is not among the siblings, the version was replaced. This
- * is the compact form of dotted version vectors (Almeida, Baquero, Gonçalves, Preguiça, Fonte: "Scalable and Accurate
- * Causality Tracking for Eventually Consistent Stores", DAIS 2014, section 5; Preguiça et al., "Dotted Version
+ * <p>The state of a key is a {@link VersionSet}. It consists of the <em>siblings</em>, which are the versions that no
+ * later write has replaced, and a <em>causal context</em>, which names all versions that the state has ever contained.
+ * This is the compact form of dotted version vectors (Almeida, Baquero, Gonçalves, Preguiça, Fonte: "Scalable and
+ * Accurate Causality Tracking for Eventually Consistent Stores", DAIS 2014, section 5; Preguiça et al., "Dotted Version
  * Vectors", 2010).
  *
  * <p>{@link VersionSet#merge} is commutative, associative and idempotent. After any history, the
