@@ -85,7 +85,7 @@ final class AccessKeyRegistry {
         }
     }
 
-    /** Whether requests are checked by the table. The node takes none before that. */
+    /** Whether the table has been published for authenticating requests. The node takes none before that. */
     boolean isPublished() {
         return isPublished;
     }
@@ -176,7 +176,8 @@ final class AccessKeyRegistry {
             return ClusterCommandOutcome.refused(objection.get().reason());
         }
         AccessKeyTable next = KeyRestore.of(table, backup).table();
-        // A full table must fit beside the first key of a new cluster.
+        // A backup with the most keys allowed may be restored into a new cluster, which has its own first key already.
+        // That must succeed, so one key above the limit is allowed.
         if (next.keys().size() > Math.max(table.keys().size(), AccessKeyTable.MAX_KEYS + 1)) {
             return ClusterCommandOutcome.refused("there would be more than " + AccessKeyTable.MAX_KEYS
                     + " keys, which is the limit: remove some first");

@@ -12,8 +12,8 @@ public enum ActorFate {
     RENEW;
 
     /**
-     * Returns how many counters the actor skips, or nothing if it must be replaced. No node mints a million dots
-     * per second.
+     * Returns how many counters the actor skips, or nothing if it must be replaced. It skips one for each microsecond
+     * since the shutdown, which is enough because no node creates a million dots per second.
      *
      * @param stoppedMicros from the shutdown to this start; negative if the clock has gone back
      */

@@ -136,7 +136,9 @@ final class BucketRegistry {
         BucketProperties asked = set.properties();
         BucketProperties present = table.catalogue()
                 .getOrDefault(asked.bucket(), BucketProperties.defaults(asked.bucket(), replicas.getAsInt()));
-        // All nodes forget the ended streams that have expired by the time of a change.
+        // By this node's clock an ended stream has expired, but no other member has confirmed that clock. All nodes
+        // forget the ended streams that have expired by the time of a change, so a clock that is far ahead would drop a
+        // stream that clients may still read. Refuse the change until the time is confirmed.
         if (!now.isConfirmed()
                 && present.endedStreams().stream()
                         .anyMatch(ended -> HybridLogicalClock.millis(ended.expiryTime()) <= now.wallMillis())) {
@@ -146,7 +148,8 @@ final class BucketRegistry {
         // from a clock that is far ahead. Adding 2 leaves one time in between, which TableAgreement.emptied uses.
         long time = Math.max(clock.tick(now.wallMillis()), Math.max(after, present.time()) + 2);
         boolean changesPolicy = set.named().contains(BucketProperty.POLICY) && asked.policy() != present.policy();
-        // Under another conflict policy, readers see other values in the same states.
+        // Under another conflict policy, readers see other values in the same states, so the existing index entries may
+        // be wrong. Treat all indexes as new, so that they are built again.
         Indexes indexes = asked.indexes().after(changesPolicy ? Indexes.NONE : present.indexes(), time);
         BucketProperties next = merged(present, asked.with(indexes).at(time), set.named());
 
@@ -314,7 +317,8 @@ final class BucketRegistry {
                 return Objection.of("its version (" + node.program() + ") does not support " + newestProperty(bucket)
                         + ", which the bucket " + bucket.bucket() + " has. Upgrade that node");
             }
-            // A node that has a ring was here before, so N has not changed.
+            // The bucket's stored quorums may date from another N, and the node's version would use them unchanged. A
+            // node that has a ring is exempt: it was here before, so N has not changed since.
             if (node.wireFormat() < Formats.PLACEMENT
                     && node.progress().settled() == 0
                     && bucket.hasQuorumsOfOtherReplicas(replicas.getAsInt())) {

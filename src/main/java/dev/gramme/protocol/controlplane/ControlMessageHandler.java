@@ -194,7 +194,9 @@ final class ControlMessageHandler implements MembershipEffects {
         } else if (message instanceof Message.WithGossip news && !from.equals(settings.self())) {
             Gossip gossip = news.gossip();
             if (admission.isInDispute(gossip.bootId())) {
-                // Another member has introduced the two, so the reason for the dispute may be gone.
+                // This node is in dispute with the sender about their data directories, yet the sender gossips to it,
+                // so a third member has introduced the two. The reason may be gone: ignore the gossip, and repeat the
+                // handshake.
                 sync(from, /* withAllMembers= */ false);
                 return;
             }
@@ -244,6 +246,8 @@ final class ControlMessageHandler implements MembershipEffects {
             int replies = step == MemberAdmission.Step.ANSWER ? EXCHANGE_REPLIES : 0;
             Message.Sync answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
                     .withProvenance(admission.provenanceFor(sender));
+            // The sender is not admitted, so the transport may not know it, or may know another address or format under
+            // its id. In that case the answer goes to the address that the sender has named.
             boolean isPeer = swim.record(sender.id()) instanceof MemberDescriptor known
                     && known.bridge().equals(sender.bridge())
                     && known.wireFormat() == sender.wireFormat();
@@ -251,6 +255,8 @@ final class ControlMessageHandler implements MembershipEffects {
                     isPeer
                             ? new ControlEffect.Send(sender.id(), answer)
                             : new ControlEffect.Contact(sender.bridge(), answer));
+            // The sender begins a handshake from the address of the member with its id. It is either that member after
+            // a restart, or a copy of its machine, which would never get our answer.
             if (sync.provenance() == null
                     && swim.record(sender.id()) instanceof MemberDescriptor member
                     && member.bridge().equals(sender.bridge())) {
@@ -331,7 +337,8 @@ final class ControlMessageHandler implements MembershipEffects {
                     settings.self(), from + MemberWarnings.REFUSING_DUPLICATE + refusal.reason(), now.nanos());
             return;
         }
-        // Another cluster may use the address of a former member by now. It can't stop a node that has a ring.
+        // The refusal may come from another cluster's node that has taken over a former member's address, and must not
+        // stop a healthy member. So once this node has a ring, only refusals by its members can stop it.
         if (ring.topology().settled().version() == 0
                 || ring.topology().members().contains(from)) {
             startupRefusal.handle(refusal, now.nanos());

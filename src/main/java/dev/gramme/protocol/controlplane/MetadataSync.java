@@ -155,10 +155,11 @@ final class MetadataSync {
             receivedRingHash = gossip.ringHash();
             clusterJoin.answered(theirs.settled().version() > 0);
         }
-        // Asked again, because answered() ends a join if the sender has a ring.
+        // The join is checked again, because answered() ends it if the sender has a ring.
         if (theirs != null && !clusterJoin.isInProgress()) {
             mergeRing(from, sync, theirs, now);
-            // The ring is that of a cluster that this node did not know, so its own changes to the keys are void.
+            // This node ran alone, or lost its disk, and now takes a cluster's ring. Discard the access-key changes
+            // that it made meanwhile, or gossip would spread them to that cluster.
             if (joins || ring.hasLostItsRing()) {
                 accessKeys.forgetOwnChanges();
                 keyAgreement.forget();
@@ -193,8 +194,9 @@ final class MetadataSync {
     }
 
     /**
-     * Whether the member uses an older ring. It may have lost its disk and have started a cluster of its own, in which
-     * a removed key was valid. Its keys count once it has our ring.
+     * Whether the member uses an older ring. It may have lost its disk and started a cluster of its own, in which a key
+     * that we have removed was valid. Merging its keys could bring that one back, so they count only once the member
+     * has our ring.
      */
     private boolean isBehind(NodeId member) {
         MemberDescriptor record = swim.record(member);

@@ -277,7 +277,8 @@ public final class RingAgreement {
             ringBootstrap.adopted(theirs);
         }
         if (transition.settled().isOfLoneFounder()) {
-            // The id is that of a cluster that this node founded only because it had lost its disk.
+            // This node found its disk empty and founded a cluster alone, with a new id. It now turns out to belong to
+            // an existing cluster, whose members would refuse that id. Drop it, and learn theirs.
             identity = identity.withId(0);
         }
         settle(theirs);

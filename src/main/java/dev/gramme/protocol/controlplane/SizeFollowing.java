@@ -39,12 +39,14 @@ final class SizeFollowing implements SizeFollower.Out {
 
     List<ControlEffect> observed(PodObservation observation, ControlMessageHandler messages, Now now) {
         if (isSearching == hasRing()) {
-            // New pods that have found only each other would otherwise stop looking for the rest.
+            // Discovery rarely contacts the seeds once it knows any node, so new pods that have found only each other
+            // would hardly look for the rest. Keep it searching until this node has a ring.
             isSearching = !hasRing();
             messages.discovery().setJoining(isSearching, now.nanos());
         }
         if (observation.isTerminating() && messages.admission().disputes().isShutOut()) {
-            // The members will neither take this pod's data nor give it a turn.
+            // This pod has received SIGTERM, and the members refuse its data directory. They will neither take its data
+            // nor give it a turn to restart, so waiting is useless: stop at once.
             return List.of(new ControlEffect.Followed(FollowDecision.STOP));
         }
         Objects.requireNonNull(follower).observed(observation, messages.cluster(), now.nanos(), this);

@@ -123,8 +123,11 @@ final class ViewPublisher {
         SortedMap<NodeId, Liveness> liveness =
                 inputs.equals(lastInputs) ? view.liveness() : members.livenessForRouting();
         lastInputs = inputs;
-        // Proposers delete expired values and forget old requests, so strict requests also wait for the time.
+        // This node may just have started with a wrong clock. As a proposer it would then delete values that have not
+        // expired, and forget requests too early. So strict requests also wait until the time is confirmed.
         boolean knowsTime = time.isConfirmed() || topology.settled().members().size() <= 1;
+        // A node that was down may have missed bucket properties, so it waits for them before its ring first counts as
+        // current. A ring that is current already stays so.
         boolean knowsBuckets = view.isCurrent() || !messages.isFetchingBuckets();
         boolean current = ringConfirmation.isCurrent(topology, records.values())
                 && rollbackCheck.isPassed()
@@ -185,7 +188,9 @@ final class ViewPublisher {
 
     /**
      * Adds the members that have been down since before all running nodes started, so that gossip knows nothing of
-     * them. A saved mark shows their least version, because no node is downgraded once all were upgraded.
+     * them. They would count as old, and block every feature that needs a newer format. So use the format that was
+     * saved with their last disk mark. Such a member may have been downgraded since, so it gets the boot id 0, which
+     * makes {@link ClusterView#announces} false for it.
      */
     private void addRemembered(
             Topology topology, SortedMap<NodeId, Integer> olderFormats, SortedMap<NodeId, Long> bootIds) {
@@ -204,7 +209,9 @@ final class ViewPublisher {
         SortedMap<NodeId, Long> bootIds = new TreeMap<>();
         Swim swim = messages.swim();
         swim.records().forEach((id, record) -> {
-            // If a node has been down since this one started, another cluster's node may be using its name.
+            // A node that gossip names may have been down since this process started. A message under its id may then
+            // come from another cluster's node with the same name, so it gets no boot id, and its messages are held
+            // back.
             boolean hasBeenUp = view.bootId(id) != 0 || swim.isAlive(id) || swim.silenceNanos(id) >= 0;
             bootIds.put(id, hasBeenUp && !messages.admission().isInDispute(record.bootId()) ? record.bootId() : 0);
         });

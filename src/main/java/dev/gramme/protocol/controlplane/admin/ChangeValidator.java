@@ -93,7 +93,8 @@ final class ChangeValidator {
                     + "': start it with one of at most 64 characters without spaces");
         }
         if (record.storedBytes() > 0 && !topology.members().contains(node)) {
-            // It may hold the only copies of writes. A joining node sets them aside, or drops them after a cancel.
+            // The node is outside the ring but still has data, perhaps the only copy of some writes. A joining node
+            // sets its old data aside, or drops it if the join is cancelled. So it must hand that data off first.
             return Objection.of(node
                     + " still holds data from before, perhaps the only copy of some writes: keep it running while it"
                     + " hands that to the owners. Ask again when its status says that it stores nothing"
@@ -240,7 +241,10 @@ final class ChangeValidator {
                         Stream.concat(Stream.of(change), others.stream()).toList()));
     }
 
-    /** Neither the rejoin nor the removal of the evicted member makes way, because both wait for the other one. */
+    /**
+     * One member is evicted already, and a second one is down. Advising to readmit or remove the first would not help,
+     * because either is a ring change that waits for the second. So the remedy is about the second.
+     */
     private Optional<Objection> objectionToSecondEviction(NodeId evicted, NodeId node) {
         if (evicted.equals(node)) {
             return Objection.of(node + " is evicted already");

@@ -232,7 +232,8 @@ public final class ClusterAdmin {
             return ClusterCommandOutcome.refused("another change of the ring came first");
         }
         for (StagedChange change : follow.changes()) {
-            // The planner would leave such a node out, and data would move twice.
+            // Several nodes may be due to join, and one can't yet. The planner would leave it out, so data would move
+            // now and again later. Refuse the whole change instead, and likewise for an eviction that is not possible.
             Optional<Objection> objection =
                     change.kind() == StagedChange.Kind.JOIN || change.kind() == StagedChange.Kind.EVICT
                             ? validator().objection(change, List.of())
@@ -261,6 +262,8 @@ public final class ClusterAdmin {
                     + (isResize ? ", or go back to the previous size" : ""));
         }
         Ring after = plan.after();
+        // The plan begins an eviction that no operator has reviewed. Only an operator may accept that partitions depend
+        // more on one zone, so refuse that. Otherwise record in the ring that the eviction is automatic.
         if (plan.before().eviction() == null && after.eviction() instanceof Eviction eviction) {
             Optional<Objection> objection = EvictionLimits.objectionToSpread(plan.before(), after);
             if (objection.isPresent()) {

@@ -14,7 +14,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
-/** Checks that a ring can do without a member for a while, and still keep every promise to clients. */
+/**
+ * Checks that the ring can do without an evicted member for a while. The member keeps its data but can't be reached, so
+ * the other owners must still form majorities, and hold a copy of each key in the member's site.
+ */
 final class EvictionLimits {
     private EvictionLimits() {}
 

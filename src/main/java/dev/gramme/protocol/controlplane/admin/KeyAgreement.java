@@ -187,6 +187,8 @@ public final class KeyAgreement {
         SortedSet<NodeId> others = voters.all();
         boolean isAlone = !others.isEmpty() && others.stream().allMatch(self::equals);
         others.remove(self);
+        // If most members have lost their disks, too few remember the keys, and none would ever count again. So it is
+        // also enough to have the same keys as all other members, because nobody is left who could know more.
         return voters.knowAll(self, remembering)
                 || (isAlone
                         ? now.nanos() - startedNanos >= ALONE_NANOS

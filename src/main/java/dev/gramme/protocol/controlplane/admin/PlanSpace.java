@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * gives away don't help it, because it deletes them only after the change.
  */
 public final class PlanSpace {
-    /** Merges, clients' writes and the error of the estimate need the rest. */
+    /** The rest of the free space is left for compactions, clients' writes and errors of the estimate. */
     private static final double MAX_SHARE_OF_FREE_SPACE = 0.8;
 
     private PlanSpace() {}

@@ -5,7 +5,10 @@ import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.model.ring.Topology;
 import java.util.function.Predicate;
 
-/** Ends a refusal or a warning about a member that is away, by the rules of {@link RemovalAdvice}. */
+/**
+ * Writes the advice at the end of a refusal or warning about a member that is away: start it or, if
+ * {@link RemovalAdvice} allows that, remove or replace it.
+ */
 record Remedies(Topology topology, Predicate<NodeId> isDown) {
     String startOrRemove(NodeId member) {
         return "start " + member + RemovalAdvice.after(member, topology, isDown);

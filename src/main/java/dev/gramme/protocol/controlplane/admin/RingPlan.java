@@ -12,7 +12,8 @@ import java.util.SortedSet;
  *
  * @param id a hash of the two rings and the changes. A commit names it, and is refused if the plan has changed since
  * @param changes in order of node, joins included
- * @param excluded the dead members that are removed by force or replaced; the transition does not wait for them
+ * @param excluded the dead members that are removed by force, replaced or evicted; the transition does not wait for
+ *     them
  * @param shares the partitions of each member of either ring, in order of id
  * @param moves the number of replicas of partitions that go to a new owner
  * @param leastMoves the fewest moves of any ring with these shares

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Makes the {@link RingPlan} that an operator reviews before committing the staged changes: the members afterwards, the
  * next ring, and what it costs. It changes nothing.
  *
- * <p><em>Excluded</em> members were declared permanently gone, so the transition does not wait for them.
+ * <p><em>Excluded</em> members were declared permanently gone or are being evicted, so the transition does not wait for
+ * them.
  */
 final class RingPlanner {
     private final Ring settled;

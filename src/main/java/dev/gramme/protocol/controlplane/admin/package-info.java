@@ -13,6 +13,11 @@
  * </ul>
  *
  * <p>Any node serves all of these. Errors name the cause and the remedy.
+ *
+ * <p>For example, n4 starts and stages its own join. An operator asks n1 for the plan, which shows the partitions that
+ * n4 would gain, and the plan's id. Meanwhile a colleague stages the leave of n3 at n2, and gossip brings that to n1.
+ * The commit at n1 is now refused, because the staged changes make a plan with another id. The operator reviews the new
+ * plan and commits that one.
  */
 @NullMarked
 package dev.gramme.protocol.controlplane.admin;

@@ -34,7 +34,10 @@ final class ChangeProgress {
         this.intakes = storage.intakes(topology.settled(), topology.latest(), cluster.records());
     }
 
-    /** Whether all members have copied their partitions, although this node does not say so yet. */
+    /**
+     * Whether all members have copied their partitions. This node is judged by its count of partitions, because as the
+     * proposer it holds back its phase RECEIVED.
+     */
     boolean isCopied(NodeId self) {
         Topology topology = cluster.topology();
         return topology.requiredMembers().stream().allMatch(node -> {

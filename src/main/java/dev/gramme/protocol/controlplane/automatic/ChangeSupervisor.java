@@ -96,7 +96,10 @@ public final class ChangeSupervisor {
         return new KnownStorage(survey.since(nanos), extraBytes());
     }
 
-    /** A node that an eviction waits for says so to all others, so that each of them can tell operators. */
+    /**
+     * Notes this node's own report. If it is rebuilding a partition of the member that is being evicted, the eviction
+     * waits for that rebuild. It then sends its report to all others, so that each of them can tell operators why.
+     */
     public void observed(StorageReport own, KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
         survey.observed(own);
         if (own.incomplete().stream().anyMatch(cluster.topology()::evictsOwnerOf)) {
@@ -144,6 +147,7 @@ public final class ChangeSupervisor {
             ring.allowLock();
             return;
         }
+        // The proposal is not on this node's disk yet, so no member has heard of it, and nothing is being copied.
         if (!isInProgress(mine, ring.topology())) {
             return;
         }
@@ -156,7 +160,8 @@ public final class ChangeSupervisor {
         if (withdrawal == null) {
             check(mine, cluster, nowNanos).ifPresent(shortage -> withdraw(mine, shortage, effects));
         } else if (isDue) {
-            // The command was refused, because this node was overloaded.
+            // This node has decided to withdraw the change, but it is still in progress: an overloaded node may refuse
+            // the command. Send it again.
             effects.add(new ControlEffect.ChangeRing(withdrawal));
         }
     }
@@ -178,6 +183,8 @@ public final class ChangeSupervisor {
             state = State.COPIED;
             copiedNanos = nowNanos;
         }
+        // All data has arrived, but a report may show the free space from before that. So the change may be locked only
+        // once all reports are certain to be newer, or if it fits even with all of the data still to come.
         long finalNanos = copiedNanos + READING_AGE_NANOS;
         boolean isFinal = nowNanos >= finalNanos && haveAllReported(cluster, finalNanos);
         Optional<Shortage> shortage = progress.finalShortage();

@@ -48,7 +48,8 @@ final class StorageSurvey {
                     from, new Message.StoragePoll(poll.askedNanos(), /* isAnswer= */ true, own)));
         }
         long sinceNanos = poll.isAnswer() ? poll.askedNanos() : nowNanos;
-        // A time in the future is that of an earlier process, whose clock began elsewhere.
+        // An answer repeats the time of its question. If that lies in the future, an earlier process of this node
+        // asked, whose monotonic clock had another origin. The report's age is then unknown, so it is ignored.
         if (sinceNanos <= nowNanos) {
             heard.merge(
                     from,

@@ -46,7 +46,7 @@ record EvictionRules(
                             .orElse("the other members are copying its partitions"));
         }
         if (!RemovalAdvice.reachesMajority(topology, cluster::isDown)) {
-            // This node may be the one that is cut off, so it calls nobody due.
+            // This node reaches no majority, so it may itself be cut off from healthy members. Report none as due.
             return null;
         }
         return topology.settled().memberIds().stream()
@@ -148,7 +148,8 @@ record EvictionRules(
                     ? Optional.of(member + " was down again")
                     : Optional.empty();
         }
-        // This node may not have noticed the failure yet, so the member must also have heard of the proposal.
+        // The member that is being evicted seems to be up, but perhaps only because this node has not noticed its
+        // failure yet. So it counts as back only if it has also published this proposal, which it can't do while down.
         boolean isBack = cluster.isUp(member)
                 && cluster.records().get(member) instanceof MemberDescriptor record
                 && record.progress().settled() == proposal.base()

@@ -82,6 +82,7 @@ public final class Evictor {
             if (question == null) {
                 poll(status, rules, nowNanos, effects);
             } else {
+                // The poll has timed out. A missing answer counts as a refusal, which the status then shows.
                 decide(question, status, rules, nowNanos, effects);
             }
         }

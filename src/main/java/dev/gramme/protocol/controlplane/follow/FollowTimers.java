@@ -56,7 +56,10 @@ final class FollowTimers {
         }
     }
 
-    /** Each member has its own timer, so that two pods that have waited for a third one still stop one at a time. */
+    /**
+     * Notes which members are absent now. Each has its own timer: with a shared one, two pods that had given up waiting
+     * for a third would not wait for each other either, and would be down together.
+     */
     void absent(List<NodeId> members, long nowNanos) {
         absentSinceNanos.keySet().retainAll(members);
         members.forEach(member -> absentSinceNanos.putIfAbsent(member, nowNanos));

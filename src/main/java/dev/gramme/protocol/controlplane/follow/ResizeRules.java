@@ -137,7 +137,8 @@ final class ResizeRules {
         }
         Optional<Objection> disagreement = disagreementOnReplicas(needed, situation);
         if (disagreement.isPresent()) {
-            // Joins go ahead, because the rollout that brings the new N may be waiting for them.
+            // The pods name different values of N, as during a rollout that changes it. That rollout may be waiting for
+            // new pods to join, so blocking everything could deadlock. Leave out only the change of N.
             changes = changes.stream()
                     .filter(change -> change.kind() != StagedChange.Kind.REPLICAS)
                     .toList();
@@ -221,7 +222,8 @@ final class ResizeRules {
                     && !record.zone().equals(member.zone())) {
                 moved.put(member.id(), record.zone());
             } else if (pods.contains(member.id()) && RingMember.isNoZone(member.zone())) {
-                // The first pod with a label would be alone in its zone, and so receive every partition.
+                // This pod has no zone in the ring, and announces none yet. If the pods got their zones one by one, the
+                // first would be alone in its zone, and so receive every partition. Move none until all have one.
                 return new TreeMap<>();
             }
         }

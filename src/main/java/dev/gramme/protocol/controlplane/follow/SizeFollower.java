@@ -98,7 +98,8 @@ public final class SizeFollower {
             // A pod beyond the wanted size leaves the ring. Any other waits for its turn to restart.
             stage = pods.isSurplus(self, timers.size()) ? PodStatus.Stage.LEAVING : PodStatus.Stage.WAITING;
         }
-        // Answers count only if the question has announced the present stage.
+        // If the stage has changed during a poll, its questions announced the old one, and the other pods don't know
+        // that this one wants to stop. Two could then stop at once, so discard the answers and poll again.
         if (awaited.isEmpty() || stage != before) {
             poll(cluster, nowNanos, out);
         } else if (nowNanos - roundNanos >= POLL_NANOS) {

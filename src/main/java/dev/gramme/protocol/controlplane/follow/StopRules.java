@@ -49,7 +49,8 @@ final class StopRules {
         boolean isAnyRunning = situation.answers().entrySet().stream()
                 .anyMatch(answer -> situation.pods().contains(answer.getKey())
                         && answer.getValue().stage() == PodStatus.Stage.RUNNING);
-        // One unanswered poll must not end a pod that is never started again.
+        // The other pods may be running, and just have missed one poll. If a surplus pod stopped for that, it would
+        // never be started again to hand off its data. So it also waits until a member has been absent for long.
         boolean isCertainEnough = !situation.pods().isSurplus(situation.self(), situation.size())
                 || !situation.elapsed().longAbsent().isEmpty();
         return situation.size() == 0 || (situation.own().size().isDenied() && !isAnyRunning && isCertainEnough);
@@ -142,7 +143,8 @@ final class StopRules {
     private static Optional<Objection> obstacleToRestart(NodeId owner, Situation situation) {
         PodStatus answer = situation.answers().get(owner);
         if (!situation.cluster().isPresent(owner, answer)) {
-            // The wait is limited, because the rollout may be what cures that owner.
+            // Another owner is down, so a restart would take a second replica away. But the rollout that restarts this
+            // pod may be what repairs that owner, so wait only for a limited time.
             return situation.elapsed().longAbsent().contains(owner)
                     ? Optional.empty()
                     : Objection.of(owner + ", another owner of its partitions, is down");
@@ -150,7 +152,8 @@ final class StopRules {
         if (answer == null) {
             return Optional.empty();
         }
-        // A rebuild needs all other owners, so it may itself be waiting for the absent one.
+        // The owner is rebuilding its data, and needs this pod for that. But a rebuild needs all other owners, so it
+        // may never end while a member is absent. Stop waiting for it once a member has been absent for long.
         if (!answer.isComplete()
                 && situation.elapsed().longAbsent().isEmpty()
                 && situation.topology().settled().members().containsKey(owner)) {

@@ -8,6 +8,11 @@
  *
  * <p>N follows too, if the nodes name one. {@code UnwantedJoins} withdraws a change that adds surplus pods.
  *
+ * <p>For example, an operator scales the set from 4 to 3, and Kubernetes sends SIGTERM to gramme-3, which keeps
+ * running. Once the size has been stable for a while, the lowest member, gramme-0, polls the others. All are up and
+ * read the size 3, so it commits the leave of gramme-3. That pod stops when it has left the ring and handed off its
+ * data, and the members have confirmed the new ring.
+ *
  * <p>The commits are ordinary ring changes. A wrong or stale size can therefore move data needlessly, but can't lose
  * any.
  *

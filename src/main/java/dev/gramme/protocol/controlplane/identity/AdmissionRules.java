@@ -46,7 +46,9 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     Optional<Objection> objectionToIdentity(MemberDescriptor sender, Provenance theirs) {
         NodeId node = sender.id();
         boolean isListed = topology.membersAndEvicted().contains(node);
-        // Such a founder may be a member that has lost its disk. It refuses this node unless it gives up its cluster.
+        // The sender has founded a cluster alone, but our later ring lists it, so it may be a member that has lost its
+        // disk. Its new cluster id would shut it out permanently, so it is not compared. That is safe, because the
+        // sender judges this node too, and refuses it unless it gives up its own cluster.
         boolean mayYield =
                 theirs.has(Fact.LONE_FOUNDER) && isListed && topology.settled().version() > 1;
         if (sender.wireFormat() < Formats.CLUSTER_IDS || mayYield) {
@@ -56,7 +58,9 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
             return Objection.of(node + " belongs to another cluster (id " + ClusterIdentity.text(theirs.clusterId())
                     + ") than " + self + " (id " + ClusterIdentity.text(identity.id()) + ")");
         }
-        // Every member took part in choosing the id, and has carried it through all ring changes since.
+        // This cluster has an id, and the sender's directory is from a version without ids. It is foreign if this
+        // cluster never ran such a version. It is also foreign if it has a later ring, or claims a membership that our
+        // ring lacks, because every member took part in choosing the id, and has kept it through all ring changes.
         if (identity.id() != 0
                 && theirs.clusterId() == 0
                 && theirs.has(Fact.PREDATES_IDS)
@@ -70,8 +74,10 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     }
 
     /**
-     * Whether this node has a first ring only because its disk was lost or restored. That ring has no witnesses. So a
-     * node with data believes only a process that knew it before, which one on a leftover volume can't have done.
+     * Whether this node has a first ring only because its disk was lost or restored, and should accept the sender's
+     * later ring, which lists it. The members of that first ring can't serve as witnesses, and the sender might be on a
+     * leftover volume. So a node that has data believes only a running process that knew it before, which one on a
+     * leftover volume can't have done.
      */
     private boolean hasFoundedByMistake(Provenance theirs) {
         Ring ring = topology.settled();
@@ -92,8 +98,9 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     }
 
     /**
-     * Every ring change needs all members that it does not remove by force, so only the members of this node's own ring
-     * are witnesses. If most of them were removed or restored, one is enough, provided that its ring backs it.
+     * Whether enough nodes confirm a ring change that this node has missed. Every change needs all members that it does
+     * not remove by force, so only the members of this node's own ring are witnesses. If most of them were removed or
+     * restored, one is enough, provided that its ring backs it.
      */
     private boolean isWitnessed(long version, List<Witness> all) {
         List<Witness> witnesses = all.stream()

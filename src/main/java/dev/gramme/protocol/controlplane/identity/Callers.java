@@ -41,6 +41,7 @@ final class Callers {
     void heard(MemberDescriptor record, Provenance provenance, Optional<Objection> objection, long nowNanos) {
         Caller before = byRun.get(record.bootId());
         if (before == null) {
+            // A new process calls from this address, so an earlier one there has ended, and so has any dispute with it.
             byRun.values().removeIf(earlier -> earlier.record().bridge().equals(record.bridge()));
         }
         if (before != null || byRun.size() < MAX_CALLERS) {

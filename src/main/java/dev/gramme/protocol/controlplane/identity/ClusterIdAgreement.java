@@ -25,7 +25,10 @@ import java.util.TreeMap;
  */
 public final class ClusterIdAgreement {
 
-    /** Also the time in which a running cluster reaches founders that have all lost their disks. */
+    /**
+     * The least time from the start until a ring of several members draws an id. If all founders of a running cluster
+     * have lost their disks, its other members reach them within this time. Questions are repeated after half of it.
+     */
     private static final long ASK_NANOS = 1_000_000_000L;
 
     private final NodeId self;
@@ -49,7 +52,7 @@ public final class ClusterIdAgreement {
         this.nextQuestionNanos = nowNanos;
     }
 
-    /** The id that other nodes may hear of; 0 if there is none. */
+    /** The id that other nodes may hear of; 0 if there is none, or if this node has drawn it but not stored it. */
     long announced() {
         long id = ring.identity().id();
         return id == drawn && id != ring.storedClusterId() ? 0 : id;

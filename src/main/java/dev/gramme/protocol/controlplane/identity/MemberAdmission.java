@@ -86,7 +86,8 @@ public final class MemberAdmission {
                 : sync.provenance();
         boolean hasRing = (theirs == null ? sender.progress().settled() : theirs.ringVersion()) > 0;
         if (!hasRing && disputes().isShutOut()) {
-            // An empty node takes the first ring that it gets.
+            // The sender has no ring, and this node seems to be the one on a foreign volume. An empty node adopts the
+            // first ring that it gets, so an answer would draw it into the wrong cluster.
             return Step.IGNORE;
         }
         if (theirs == null) {
@@ -98,7 +99,8 @@ public final class MemberAdmission {
         boolean isDecided = hasJudged || !hasRing;
         Optional<Objection> objection = ours.isEmpty() && hasJudged ? Objection.fromText(theirs.objection()) : ours;
         if (!isDecided && objection.isEmpty() && callers.of(sender.bootId()) instanceof Caller before) {
-            // The message was meant for this node's previous process, so it ends no dispute.
+            // The sender has not judged this process: its message was meant for the previous one. It does not show that
+            // the sender has dropped its objection, so keep the one that is known.
             objection = before.objection();
         }
         callers.heard(sender, theirs, objection, nowNanos);

@@ -7,6 +7,11 @@
  * each other's requests ({@link HeldMessages}). A refusal changes nothing on either disk, and both sides report it
  * ({@link Disputes}).
  *
+ * <p>For example, n3 is started on a volume of an earlier installation, and introduces itself to n1. Instead of merging
+ * anything, n1 answers with its provenance: its cluster id, and the version and hash of its ring. The id differs from
+ * that on n3's disk, so n3 replies with its own provenance and the reason for its refusal, and n1 refuses n3 too. Had
+ * the provenances matched, both would have gone on to sync.
+ *
  * <p>A directory changes only while its node is stopped, so it is enough that a node that has started talks to nobody
  * until one member has admitted it. From then on, gossip introduces it to the others.
  *

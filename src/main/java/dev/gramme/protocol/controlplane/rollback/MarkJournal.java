@@ -46,7 +46,10 @@ final class MarkJournal {
         return witness != null || isWiped || (inFlight != null && (inFlight.witness() != null || inFlight.isWiped()));
     }
 
-    /** Makes this run's first mark. It waits for a witness, so that a crash loop does not fill the history. */
+    /**
+     * Makes this run's first mark. It is called only once a witness has answered: a node in a crash loop would
+     * otherwise add a mark at each start, and push the one that its witnesses know out of the limited history.
+     */
     void beginRun() {
         if (!hasBegun()) {
             change(latest.withNextMark(bootId), /* isUrgent= */ true);
@@ -115,6 +118,8 @@ final class MarkJournal {
         } else {
             isChanged = true;
         }
+        // If the write should have marked the partitions and has not, they still pass for intact. Keep the finding, so
+        // that the next write tries again.
         isWiped |= write.isWiped() && !outcome.isRebuilding();
         if (!outcome.isRebuilding() && witness == null) {
             witness = write.witness();

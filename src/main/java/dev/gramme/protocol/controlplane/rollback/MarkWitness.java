@@ -45,7 +45,10 @@ final class MarkWitness {
         return heard != null && knewEarlierRun && heard.bootId() == mark.bootId();
     }
 
-    /** The mark to tell it. A new mark replaces its evidence, so the disk must account for that first. */
+    /**
+     * Returns the mark to tell the witness, which then forgets the one that it remembers. That one may be the only
+     * evidence of a rollback, so the result is {@link DiskMark#NONE} until this node's disk accounts for it.
+     */
     DiskMark markToTell(SavedMarks durable, long bootId) {
         return heard != null && durable.accountsFor(heard.remembered()) ? durable.latestOf(bootId) : DiskMark.NONE;
     }

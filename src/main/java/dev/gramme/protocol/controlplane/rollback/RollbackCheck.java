@@ -114,6 +114,8 @@ public final class RollbackCheck {
             journal.beginRun();
             return false;
         }
+        // The witness remembers a mark that this disk lacks. If the disk was empty at the start and an earlier process
+        // made the mark, the old disk was lost. Otherwise this one has gone back in time.
         if (isDiskNew && remembered.bootId() != bootId) {
             journal.wiped(remembered);
             return false;
@@ -193,6 +195,8 @@ public final class RollbackCheck {
         List<NodeId> awaited = awaited();
         List<NodeId> silent =
                 awaited.stream().filter(member -> isSilent(member, swim)).toList();
+        // While no member has answered, nothing shows whether the disk was rolled back, so the check can't time out.
+        // After the first answer, it waits a limited time for the silent members that are not known to be down.
         if (awaited.isEmpty() || silent.size() < awaited.size()) {
             deadlineNanos = Math.min(deadlineNanos, patienceEndNanos);
             hasHeardEnough = nowNanos >= deadlineNanos

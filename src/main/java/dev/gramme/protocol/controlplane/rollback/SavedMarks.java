@@ -24,7 +24,7 @@ public record SavedMarks(
         List<DiskMark> own, SortedMap<NodeId, DiskMark> ofMembers, SortedMap<NodeId, Integer> formats) {
     public static final SavedMarks NONE = new SavedMarks(List.of(), new TreeMap<>(), new TreeMap<>());
 
-    /** A witness that has missed more runs than this causes a needless rebuild. */
+    /** The runs that keep their marks. A witness that remembers an even earlier one causes a needless rebuild. */
     static final int MAX_RUNS = 256;
 
     private static final int FIRST_FORMAT = 1;
@@ -59,7 +59,7 @@ public record SavedMarks(
         return ofMembers.getOrDefault(member, DiskMark.NONE);
     }
 
-    /** Returns a message format that the member understands, if there is a mark of it. */
+    /** Returns a message format that the member understood when it made its mark, if there is a mark of it. */
     int formatOf(NodeId member) {
         return formats.getOrDefault(member, Formats.DISK_MARKS);
     }

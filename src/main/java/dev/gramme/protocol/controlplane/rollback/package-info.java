@@ -11,6 +11,10 @@
  * witness is enough, however late it answers. An empty disk whose node has made marks before was wiped, so its
  * partitions are also marked damaged.
  *
+ * <p>For example, a snapshot of n1 is taken at mark 5 of a run. The run goes on to mark 9, which n2 and n3 save. Then
+ * n1 is restored from the snapshot, starts, and asks them. The first answer names mark 9, which n1's disk lacks, so n1
+ * takes new actors and rebuilds its partitions from the other owners.
+ *
  * <p>Two rules preserve the evidence until it has been used:
  *
  * <ul>

@@ -111,7 +111,8 @@ public final class RingAdoption {
         if (shapeObjection.isPresent()) {
             return new Verdict.Refuse("its ring " + shapeObjection.get().reason() + ": it belongs to another cluster");
         }
-        // A wiped founder that restarts with another N derives another lineage, although the cluster is the same.
+        // The cluster's N was changed, and this node, a founder, has since lost its disk and made a first ring with the
+        // new N. That ring has another lineage, so the node would refuse its own cluster. Take the sender's instead.
         if (lineage != theirLineage && wipedFirstNode.isRefoundedWithLaterReplicas(mine, theirs, theirLineage)) {
             lineage = theirLineage;
         }
@@ -175,7 +176,8 @@ public final class RingAdoption {
         boolean hasLeft = transition.phase() == Phase.READY
                 && target != null
                 && !target.members().containsKey(self);
-        // An evicted member may have missed even the end of its own join.
+        // This node may have gone down at the end of its own join, and have been evicted later. Its settled ring then
+        // does not list it, although it has taken writes as an owner, so the proposed ring counts too.
         boolean wasMember = mine.members().containsKey(self)
                 || (theirs.isEvicted(self) && transition.topology().members().contains(self));
         return wasMember && !theirs.members().containsKey(self) && !hasLeft;

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The staged changes, at most one for each node. They apply to one version of the settled ring, and are dropped when
- * another takes effect, unless no operator has committed that one.
+ * another takes effect. Only after an automatic change, such as an eviction, are they {@linkplain #carriedOverTo
+ * carried over}.
  *
  * <p>Changes can be staged at any node, and gossip spreads them. Each gets a number above all that its node has seen.
  * Of two changes for the same node, the higher number wins, and the other fields break ties, so all members reach the

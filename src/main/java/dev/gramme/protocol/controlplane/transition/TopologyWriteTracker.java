@@ -80,7 +80,10 @@ public final class TopologyWriteTracker {
         pending = null;
     }
 
-    /** Ends the wait after a failed write, because a new owner refuses writes until it has stored the proposal. */
+    /**
+     * Ends the wait after a failed write, now that the disk has room again. A new owner refuses writes until it has
+     * stored the proposal, so any further wait could make clients' requests time out.
+     */
     public void retryNow() {
         isBackingOff = false;
     }

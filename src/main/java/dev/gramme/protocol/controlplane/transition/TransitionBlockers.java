@@ -56,7 +56,10 @@ public final class TransitionBlockers {
         return lines;
     }
 
-    /** The proposer of an automatic change has its data, but says so only when all others have theirs. */
+    /**
+     * Whether the node only seems slow. The proposer of an automatic change holds back its phase RECEIVED until all
+     * others have their data, so it is not named as a blocker while they are still copying.
+     */
     private static boolean waitsOnPurpose(
             NodeId node, Proposal proposal, @Nullable TransitionProgress progress, @Nullable Liveness liveness) {
         return node.equals(proposal.proposer())

@@ -7,6 +7,11 @@
  * the phase before. This is three-phase commit (Skeen 1981) without a coordinator. A transition may wait for a member
  * that is down; reads and writes never wait for a transition.
  *
+ * <p>For example, an operator commits the join of n4 at n1, and n4 is to take n3's place in a partition of n1, n2 and
+ * n3. Each node that hears of the proposal writes to both sets of owners, and publishes PREPARED. Once all four have,
+ * n4 copies the partition from n3. All become RECEIVED and then LOCKED, switch their reads to n1, n2 and n4, and
+ * publish READY. Once all are READY, the new ring is settled, and writes no longer go to n3.
+ *
  * <pre>
  * phase of a member  entered when                                       its writes need W of   its reads ask
  * -                  no change is known                                 the old owners         the old owners
@@ -50,7 +55,7 @@
  * may have been before its disk was wiped.
  *
  * <p><b>Rings of one cluster have one lineage.</b> They descend from one first ring, and each has members in common
- * with the one before. A ring of another lineage is refused whatever its version, and so is the bucket table that comes
+ * with the one before. A ring of another lineage is refused whatever its version, and so is the catalogue that comes
  * with it. So two clusters with the same name stay apart when they meet, and both report it.
  *
  * <p>The parts: {@code TransitionRules} decides which step a member may take, and {@code RingTransition} takes it.
