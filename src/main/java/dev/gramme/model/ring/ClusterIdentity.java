@@ -40,7 +40,10 @@ public record ClusterIdentity(long id, boolean predatesIds, SortedMap<Long, Long
         return predatesIds ? this : new ClusterIdentity(id, true, pastRings);
     }
 
-    /** Remembers any ring but a first one, which a founder that has lost its disk may rightly compute differently. */
+    /**
+     * Remembers that this node has used the ring. A first ring is left out: a founder that has lost its disk may
+     * rightly compute another one, for example after a change of N, and must not be refused for that.
+     */
     public ClusterIdentity withRing(Ring ring) {
         if (ring.version() <= 1) {
             return this;

@@ -181,7 +181,10 @@ public final class ClusterView {
         return newest == null || newest >= format;
     }
 
-    /** Like {@link #understands}, but false for a member that is only remembered, and may have been downgraded. */
+    /**
+     * Like {@link #understands}, but false for a member that is refused, or has not been up since this node started.
+     * Its format is at best remembered from earlier, and it may have been downgraded since.
+     */
     public boolean announces(NodeId node, int format) {
         return bootId(node) != 0 && understands(node, format);
     }
@@ -217,7 +220,8 @@ public final class ClusterView {
      * Whether the ring that reads use may be the cluster's current one: a majority of its members, this node included,
      * has used it since this node started, and no member has reported a later one. A node that was away may have been
      * removed, alone or with others, and other nodes may own its partitions. Until it knows better, it coordinates no
-     * request with a strict quorum. The same holds until its {@linkplain #isDiskChecked disk is checked}.
+     * request with a strict quorum. The same holds until its {@linkplain #isDiskChecked disk is checked}, its time is
+     * confirmed, and it has fetched the buckets that it missed or has given up waiting for them.
      */
     public boolean isCurrent() {
         return current;

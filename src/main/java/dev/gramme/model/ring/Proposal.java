@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param base the version of the ring in use, which it changes
  * @param target the proposed ring, of version {@code base + 1}; null for the withdrawal of an earlier proposal
  * @param excluded members that an operator has declared permanently gone (removed by force, or replaced by another
- *     node). Nobody waits for them, and their messages are ignored
+ *     node), and one that is being evicted. Nobody waits for them, and their messages are ignored
  */
 public record Proposal(
         long number, NodeId proposer, long base, @Nullable Ring target, SortedSet<NodeId> excluded)

@@ -61,7 +61,10 @@ public final class RemovalAdvice {
                 + COMMIT;
     }
 
-    /** Deletes the advice from another node's text, unless a reader who knows more agrees about all its members. */
+    /**
+     * Deletes the advice from another node's text, unless {@code mayBeRemoved} accepts all members that it names. That
+     * node may take members for down which the caller can reach. An older version's advice is always deleted.
+     */
     public static String keptOnlyIf(Predicate<List<String>> mayBeRemoved, String text) {
         return SENTENCE.matcher(UNCHECKED.matcher(text).replaceAll(""))
                 .replaceAll(advice -> mayBeRemoved.test(List.of(advice.group(1).split(", ")))

@@ -58,7 +58,8 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
 
     /** Any nodes make a sloppy quorum, so it does not matter which partitions they own. */
     private Optional<Objection> objectionToPlainWrites(BucketProperties before) {
-        // A higher W of the bucket does not count, because the absent members may have missed that too.
+        // The bucket's W may have been raised above the default, but the absent members may have missed that change
+        // too, and would still acknowledge writes at the default. So the lower of the two counts.
         int w = Math.min(
                 BucketProperties.defaultQuorum(view.topology().fewestReplicas()), before.writeQuorum(view.ring()));
         return ids.size() < w

@@ -52,7 +52,7 @@ public final class TableAgreement {
         /**
          * Checks a bucket against the limits of the cluster and gives it a time after its own, without storing it.
          *
-         * @param then receives the result, and the reason for a refusal or else an empty text
+         * @param then receives the result, and the reason for a refusal if there is one
          */
         void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then);
 

@@ -8,6 +8,10 @@
  * Records and strong consistency can't be turned off again, so they need no order either. A bucket becomes strong only
  * if the members that do not confirm it are too few for a quorum ({@link AbsentMembers}).
  *
+ * <p>For example, while n3 is cut off, a client sets a bucket's R at n1, and another sets its W at n3. When the link
+ * returns, the two nodes find that their hashes differ and sync, and both end with the new R and the new W. Had both
+ * clients set R, the later change would have won.
+ *
  * <h2>Tables need consensus</h2>
  *
  * <p>Two creations of one table can't be merged, and neither can a deletion and an update. {@link TableAgreement}

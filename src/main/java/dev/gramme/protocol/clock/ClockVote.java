@@ -83,9 +83,12 @@ final class ClockVote {
         List<Reading> agreed = Stream.concat(Stream.of(own), readings.stream())
                 .filter(Reading::isAgreed)
                 .toList();
-        // A time that no clock shows may be that of a machine that was suspended.
+        // The answers don't determine the median, so an earlier agreed time must continue. But a machine that was
+        // suspended keeps one that lags, because its monotonic clock stood still. Prefer those that some clock shows.
         List<Reading> shown = agreed.stream().filter(this::isShownByAnyClock).toList();
-        // Without a majority, a node keeps its reference point, or many small steps would add up to a large one.
+        // Without a majority, and without a member that knows another agreed time, the last result stays. If each such
+        // poll followed the machine's clock a little, many small steps of that clock would add up to a large one. The
+        // only exception is an overruled clock that has come back to the node's time.
         boolean hasNews = shown.stream().anyMatch(each -> !ClusterTime.agree(each.time(), own.time()));
         if (!hasMajority() && own.isAgreed() && !hasNews) {
             boolean isCorrected = before.offset() != before.clockOffset()
@@ -98,6 +101,8 @@ final class ClockVote {
         if (hasMajority()) {
             return between(reached(), notPassed(), Basis.COMPARED);
         }
+        // No majority has answered with a clock that is set, and nobody knows an agreed time. A single clock confirms
+        // nothing, and a minority counts only after the wait for a majority (rule 4).
         if (readings.size() < 2 || (!acceptsMinority && readings.size() < majority)) {
             return before;
         }

@@ -113,7 +113,9 @@ public final class ClockWatch {
         if (ring.isEmpty() || (ring.size() > 1 && isResting(machine))) {
             return;
         }
-        // During an upgrade, the older members may be all that is up. Strict requests must not wait for the others.
+        // During an upgrade, all other members that are up may run a version that can't be asked. Waiting for a
+        // majority of the upgraded ones would then block strict requests. So until the time is confirmed, members that
+        // are down don't count if an older one is up.
         boolean countsAbsent = time.isConfirmed() || ring.stream().noneMatch(isOlder.and(isUp));
         List<NodeId> members = ring.stream()
                 .filter(id -> id.equals(self) || (!isOlder.test(id) && (countsAbsent || isUp.test(id))))
@@ -146,7 +148,8 @@ public final class ClockWatch {
         } else if (hasJumped(machine) || (!isPolling && needsPoll(members, mayAnswer, isDue))) {
             beginPoll(machine);
         } else if (haveMembersChanged && !isPolling && !time.isConfirmed()) {
-            // The members that answer may be a majority now, and strict requests are refused until they are counted.
+            // The time is unconfirmed, so strict requests are refused, and the members have changed. Those that answer
+            // may be a majority now, so poll at once.
             beginPoll(machine);
         } else if (isDue && !isPolling) {
             beginCheck(machine);
@@ -160,7 +163,10 @@ public final class ClockWatch {
         }
     }
 
-    /** Half the precision, so that a drifting clock is compared before the node stops following it. */
+    /**
+     * Whether the machine's clock has moved against the monotonic one since the last poll began. The limit is half the
+     * precision, so that a drifting clock is compared before the node stops following it.
+     */
     private boolean hasJumped(Now machine) {
         return Math.abs(ClusterTime.offsetOf(machine) - polledOffset) > ClusterTime.PRECISION_MILLIS / 2;
     }
@@ -191,7 +197,8 @@ public final class ClockWatch {
     }
 
     private void beginPoll(Now machine) {
-        // The poll may end before the member that has caused it answers again.
+        // One member's answer may have caused this poll, which can end before that member answers again. Remember the
+        // answer, or the same difference would cause another poll at the next check.
         known.remember(readings);
         beginCheck(machine);
         isPolling = true;
@@ -234,7 +241,8 @@ public final class ClockWatch {
         }
         known.remember(readings);
         if (isSettled) {
-            // The reply of an outvoted member must not start the next poll at once.
+            // A majority has settled the time, but a member with a wrong clock may still reply, which would start the
+            // next poll at once. Forget who was asked, so that late replies are ignored.
             beginCheck(machine);
         }
     }

@@ -74,7 +74,8 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
         long own = offsetOf(machine);
         boolean isRight = offset == clockOffset && Math.abs(own - offset) <= PRECISION_MILLIS;
         long millis = isRight ? clockMillis : clockMillis - own + offset;
-        // A jump forward is right if the machine was suspended, and only other members can tell.
+        // The machine's clock may have jumped forward since the last poll. That is an error, unless the machine was
+        // suspended, and only other members can tell. Until they do, keep the old time, with the clock as upper bound.
         boolean hasJumped = own - Math.max(clockOffset, offset + doubtMillis) > TOLERANCE_MILLIS;
         Now.Trust trust = trustIn(millis);
         return hasJumped
@@ -101,7 +102,8 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
             return Optional.of("the members' clocks differ by " + amount(doubtMillis)
                     + " and no majority decides, so values expire late: synchronise all machines with NTP");
         }
-        // The two clocks tick at different moments, which must not toggle the report of a clock at the limit.
+        // The wall clock and the monotonic clock tick at different moments, so their offset jitters. For a clock at the
+        // limit, the report would come and go. So judge by the last poll's offset unless the clock has really moved.
         boolean isAsCompared = Math.abs(offsetOf(machine) - clockOffset) <= RETURN_MILLIS;
         return agree(isAsCompared ? clockOffset - offset : aheadMillis, 0)
                 ? Optional.empty()

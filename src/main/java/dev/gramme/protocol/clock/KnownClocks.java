@@ -31,7 +31,10 @@ final class KnownClocks {
         return true;
     }
 
-    /** Notes a round trip, and returns whether it was prompt. The record ages, in case the link has become slower. */
+    /**
+     * Notes a round trip, and returns whether it was prompt. The shortest known trip grows by 1 ms with each call, in
+     * case the link has become slower.
+     */
     boolean noteTrip(NodeId member, long tripMillis) {
         long shortest = Math.min(tripMillis, shortestTripMillis.getOrDefault(member, FAR_TRIP_MILLIS) + 1);
         shortestTripMillis.put(member, shortest);
@@ -58,6 +61,7 @@ final class KnownClocks {
      */
     boolean isNews(NodeId member, Reading reading, Reading own, boolean hasTimeMoved) {
         Reading last = polled.get(member);
+        // This machine's clock was overruled, but a further member agrees with it now, so it may have a majority.
         if (own.time() != own.clock()
                 && reading.vouchesFor(own.clock())
                 && (last == null || !last.vouchesFor(own.clock()))) {

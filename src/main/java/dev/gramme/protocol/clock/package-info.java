@@ -1,10 +1,14 @@
 /**
  * Decides what time it is, so that a minority of wrong clocks expires no data.
  *
- * <p>A node uses its machine's clock while that is within 100 ms of the members' median, and otherwise the median,
- * as in Gusella and Zatti 1989. Between two comparisons it keeps time by its monotonic clock, so it follows a jump only
- * once a majority has made it too. It corrects a time only as far as the answers prove it wrong, so network delays
- * move none back and forth. It never sets the machine's clock.
+ * <p>A node uses its machine's clock while that is within 100 ms of the members' median, and otherwise the median, as
+ * in Gusella and Zatti 1989. Between two comparisons it keeps time by its monotonic clock, so it follows a jump only
+ * once a majority has made it too. It corrects a time only as far as the answers prove it wrong, so network delays move
+ * none back and forth. It never sets the machine's clock.
+ *
+ * <p>For example, the clock of n3 jumps a day ahead. The node goes on by its monotonic clock, and asks n1 and n2 for
+ * the time. They are a majority and agree, so n3 keeps their time, expires nothing early, and reports that its clock is
+ * wrong. Had all three clocks been set a day ahead, all nodes would have followed them.
  *
  * <p>{@link dev.gramme.protocol.clock.ClockWatch} collects the readings, and {@code ClockVote} applies the first rule
  * that fits:

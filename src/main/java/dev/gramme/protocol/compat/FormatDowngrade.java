@@ -77,7 +77,8 @@ public final class FormatDowngrade {
             case VoteRequest.Accept m ->
                 new VoteRequest.Accept(m.id(), m.key(), m.ring(), Register.withoutPlainPast(m.state()));
             case ListReply.Keys m -> {
-                // The coordinator gets the values by itself.
+                // A listed value has a plain past, which the receiver can't decode. Send only the names: the
+                // coordinator then reads the values itself.
                 KeyPage names = new KeyPage(
                         m.page().keys().stream()
                                 .map(KeyPage.ListedKey::nameOnly)

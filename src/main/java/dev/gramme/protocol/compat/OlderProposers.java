@@ -7,8 +7,10 @@ import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.codec.Formats;
 
 /**
- * Proposers before {@link Formats#DATED_STRONG_WRITES} count a strong write's age from its arrival. So they must get it
- * while it is fresh, or its key may have forgotten an earlier copy.
+ * The timing of strong writes that are forwarded to or from an older version. A proposer before
+ * {@link Formats#DATED_STRONG_WRITES} counts a write's age from its arrival, so it can't tell that a resent write is
+ * late. The key may have forgotten the first attempt by then, and the write would be applied twice. So such a proposer
+ * is sent a write only while it is fresh.
  */
 public final class OlderProposers {
     private OlderProposers() {}

@@ -8,7 +8,10 @@ import dev.gramme.protocol.message.RingSnapshot;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
-/** A version before format 16 tells only its ring, and gets the benefit of the doubt for the rest. */
+/**
+ * Makes up the provenance of a node whose version, before format 16, sends none. Only its ring is known. The facts that
+ * help a node to be admitted are assumed to hold, so that it is judged by that ring alone.
+ */
 public final class OlderProvenance {
     private OlderProvenance() {}
 

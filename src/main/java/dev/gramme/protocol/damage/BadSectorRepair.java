@@ -102,6 +102,7 @@ public final class BadSectorRepair {
                 return;
             }
             epoch = view.topology().epoch();
+            // If there is no other owner, nobody is asked and no reply comes, so the only copy is never set aside.
             missing = witnesses.size();
             for (NodeId witness : witnesses) {
                 long id = event.out().nextId(RequestOrigin.BACKGROUND);
@@ -142,7 +143,7 @@ public final class BadSectorRepair {
             event.out().reads().runBulk(BackgroundWork.COPIES, () -> files.setAside(partition), (isDone, at) -> {
                 isSettingAside = false;
                 if (isDone.orElse(false)) {
-                    // An error in the new file starts from the beginning.
+                    // The partition has a new file now. If that fails too, a new inquiry begins, with the full wait.
                     questions.cancelAll();
                     inquiries.remove(partition, this);
                 }

@@ -81,7 +81,8 @@ public final class CopyWitness {
         if (ring.hash() != request.ring() || !ring.owns(self, request.partition())) {
             return ReplicaStatus.NOT_OWNER;
         }
-        // In this order: a file that is being set aside becomes incomplete before it stops being unreadable.
+        // This node may be setting its own file aside right now, which makes the partition incomplete before the file
+        // stops being unreadable. Checked in the other order, both tests could pass, and it would vouch for lost data.
         if (store.unreadableFiles().contains(request.partition())) {
             return ReplicaStatus.STORAGE_BROKEN;
         }

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record OlderVersion(int partition, boolean isTruncated, boolean hasPurged) {
     /**
-     * Corruption never uncovers older values. The rest of a truncated file is used, unless it could spread deleted
-     * values whose tombstones are gone to other owners.
+     * Whether the node goes on with the older version. It never does if the newer one is corrupt. If the file was
+     * truncated, the older version may hold deleted values whose tombstones were purged since, and repair would spread
+     * them to other owners. So it is used only if nothing was ever purged, or if there is no other owner.
      *
      * @param saved the ring on this node's disk; null if there is none
      * @param firstReplicas the N that counts without a saved ring

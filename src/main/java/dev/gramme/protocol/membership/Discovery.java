@@ -196,7 +196,7 @@ public final class Discovery {
         retries.keySet().removeIf(id -> !swim.records().containsKey(id));
         new TreeMap<>(retries).forEach((id, retry) -> {
             if (nowNanos >= retry.atNanos()) {
-                // If this one can't be sent either, {@link #undeliverable} schedules the next try.
+                // If this one can't be sent either, undeliverable() schedules the next try.
                 retries.put(id, new Retry(retry.tries(), Long.MAX_VALUE));
                 out.sync(id, /* everything= */ false);
             }

@@ -156,8 +156,9 @@ final class Members {
     }
 
     /**
-     * Whether a node in another site calls a member of this one down. When a cut link returns, it says so of all of
-     * them. That counts only as a suspicion, or local requests would fail until they have refuted it.
+     * Whether a node in another site says that a member of this site is down. While the link between the sites was cut,
+     * it declared all of them down, and that news arrives when the link returns. Local requests would fail until the
+     * members had refuted it, so it counts only as a suspicion.
      */
     private boolean isDownVerdictOfOtherSite(Rumour.Accused accused) {
         return accused.down()

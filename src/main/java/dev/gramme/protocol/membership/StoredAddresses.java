@@ -12,8 +12,9 @@ public final class StoredAddresses {
     private StoredAddresses() {}
 
     /**
-     * For a node that {@code --members} lists at its present address, so that the list counts as current. A member that
-     * has moved away from its listed address is not lost, because it dials this node.
+     * Returns the stored addresses that the configured list does not contradict. Call it only for a node that
+     * {@code --members} lists at its present address, which shows that the list is current. A member that has moved
+     * away from its listed address is not lost, because it dials this node.
      *
      * <p>If the list contradicts the disk wherever both name a member, the stored addresses of unlisted members are
      * dropped too: they may have joined the original cluster after it was founded.

@@ -97,7 +97,7 @@ public final class Swim {
         return members;
     }
 
-    /** Sets the hashes of the ring table and the catalogue, which other nodes compare with theirs. */
+    /** Sets the hashes that other nodes compare with theirs: of the ring table, and of the buckets and keys. */
     public void setTableHashes(long ring, long buckets) {
         gossipSender.setTableHashes(ring, buckets);
     }
@@ -343,13 +343,15 @@ public final class Swim {
             probes.probe(from, /* reachabilityOnly= */ true, nowNanos);
         }
         if (wasDown && members.membershipTable().status(from) == MemberStatus.DOWN) {
-            // The member does not know that this node takes it for down.
+            // A member that counts as down is talking, and has not refuted that, so it has not heard the accusation.
+            // The sync carries it.
             out.sync(from, /* everything= */ false);
         } else if (gossip.membersHash() != membersHash()
                 && nowNanos >= nextExchangeNanos
                 && nowNanos - members.changedNanos() >= QUIET_NANOS) {
-            // A member with the same digest does not delay this. Otherwise two halves of a cluster, each in agreement
-            // with itself, would never tell each other.
+            // The member tables differ although no rumour has changed ours for a while, so one was lost: exchange them
+            // whole. Only such a sync restarts the timer. If a member with the same digest did too, two halves of a
+            // cluster, each in agreement with itself, would never tell each other.
             nextExchangeNanos = nowNanos + Timings.nanos(timings.exchangeMillis());
             out.sync(from, /* everything= */ true);
         }

@@ -20,6 +20,11 @@
  * a limited part of a message ({@code Dissemination}). Fresh rumours also go to a few members at once. So the traffic
  * of a node does not grow with the cluster.
  *
+ * <p>For example, n3 is paused and misses a ping of n1. So n1 asks n2 to ping it too, n2 reports that it got no answer
+ * either, and n1 spreads the rumour that n3 is suspect in its incarnation 7. When n3 resumes, it hears that rumour and
+ * announces incarnation 8, which overrides the suspicion on every node. Had it stayed silent, it would have been
+ * declared down.
+ *
  * <h2>What is guaranteed</h2>
  *
  * <ul>

@@ -19,9 +19,13 @@
  *       guarantee.
  * </ol>
  *
+ * <p>For example, with Q = 8 and N = 3, the nodes n1, n2 and n3 of one zone each own all 8 partitions. When n4 joins
+ * with the same weight, each node is due 6 of the 24 places. So n4 takes 2 places from each of the others, in 6
+ * different partitions, and nothing else moves.
+ *
  * <p>A minimum-cost flow finds the placement of rules 1 to 3, and another flow the order of rule 4. A solution always
- * exists: fractions of places could satisfy the rules (see {@link Quota} and {@link
- * PreferenceOrder}), and a flow network that has a fractional solution has one in whole numbers.
+ * exists: fractions of places could satisfy the rules (see {@link Quota} and {@link PreferenceOrder}), and a flow
+ * network that has a fractional solution has one in whole numbers.
  */
 @NullMarked
 package dev.gramme.model.ring.claim;
