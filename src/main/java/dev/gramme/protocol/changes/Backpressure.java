@@ -20,7 +20,7 @@ final class Backpressure {
     /** Across data centres, so many round trips are added to the delay that is tolerated. */
     private static final int ROUND_TRIPS = 20;
 
-    /** If fewer keys wait and pages have room for them, the cause of a delay is a fault and not the load. */
+    /** If fewer keys wait and all fit into a page, a delay comes from a fault, which throttling would not cure. */
     private static final int MANY_KEYS = 128;
 
     /** How long a publisher that has died may still slow writers down. */

@@ -97,7 +97,8 @@ final class Barrier {
     void answered(NodeId from, ShardMessage.Flushed flushed) {
         if (flushed.id() == round) {
             SortedMap<Integer, ShardMessage.Flushed> ofLoops = answers.computeIfAbsent(from, first -> new TreeMap<>());
-            // The node may have restarted with another number of loops.
+            // The node may have restarted with another number of loops, and so have divided its partitions differently.
+            // Its earlier answers would then be counted for partitions that they did not cover, so discard them.
             ofLoops.values().removeIf(earlier -> earlier.loops() != flushed.loops());
             ofLoops.put(flushed.loop(), flushed);
             if (hasAnswered(from)) {
@@ -161,6 +162,8 @@ final class Barrier {
             onIdle.run();
             return;
         }
+        // All callers of this round have timed out, or the ring has changed and other owners must be asked. Either
+        // calls for a new round.
         if (ofThisRound.isEmpty() || requests.node.view().topology().epoch() != topology.epoch()) {
             beginRound();
         } else {

@@ -265,7 +265,7 @@ public final class ChangeStreams {
         for (Shard shard : List.copyOf(publishers.keySet())) {
             if (streamOf(shard) == null) {
                 publishers.remove(shard);
-                // The head of a closed shard expires.
+                // The head of a closed shard expires by itself. Any other would stay forever, so delete it.
                 if (!closed.remove(shard)) {
                     deleteHead(shard);
                 }
@@ -273,7 +273,10 @@ public final class ChangeStreams {
         }
     }
 
-    /** Waits until all nodes know of the end, so that no publisher begins again with the first page. */
+    /**
+     * Deletes the head after a pause, in which the other nodes can learn that the stream is gone. A publisher that had
+     * not learned it would find no head, and begin again with the first page.
+     */
     private void deleteHead(Shard shard) {
         requests.after(
                 END_CHECK_MILLIS,
@@ -293,7 +296,10 @@ public final class ChangeStreams {
         });
     }
 
-    /** A read may end at once, so this loops where it would otherwise recurse for each waiting reader. */
+    /**
+     * Starts waiting reads while there is room. A read may end at once and call this method again, which would overflow
+     * the stack if many readers wait. So only the outermost call starts any.
+     */
     private void beginReads() {
         if (!isBeginningReads) {
             isBeginningReads = true;
@@ -413,7 +419,10 @@ public final class ChangeStreams {
         }
     }
 
-    /** A node that has just lost its disk, or was away, may not have heard of the stream yet. */
+    /**
+     * Handles a position in a stream that this node does not know. The node may have lost its disk or been away, and
+     * would then wrongly tell the reader that the stream is gone. So it first compares its buckets with the others'.
+     */
     private void lookFor(Shard shard, Consumer<ChangesOutcome> otherwise, Runnable ifFound) {
         node.compareBuckets(isMajority -> {
             if (streamOf(shard) != null) {

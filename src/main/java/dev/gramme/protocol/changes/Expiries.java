@@ -22,8 +22,8 @@ import java.util.function.BiConsumer;
  * when it expires. A read that finds an expired value makes the key's replicas agree on a delete, which is a change
  * like any other. Each data loop has an instance for its own partitions.
  *
- * <p>Memory holds only the next expiries. The search for expired values reads the others later, unless they are small.
- * The purge comes across those, and asks {@link #keeps} about them.
+ * <p>Memory holds only the next expiries. The background search for expired values reads the others later, but it skips
+ * small values. When the purge reaches one of those, it calls {@link #keeps}, which schedules the read.
  */
 public final class Expiries {
     private static final int MAX_REMEMBERED = 16_384;

@@ -116,9 +116,9 @@ public final class Flushes {
     }
 
     /**
-     * Whether the partition's replica is incomplete although the barrier relies on it. A partition that this node has
-     * yet to receive does not count, because its old owners have the notices, unless the ring change may have ended
-     * elsewhere.
+     * Whether this node may have lost data of a partition, and with it notices that the barrier relies on. A partition
+     * that it is still receiving in a ring change is incomplete too, but its old owners have the notices. So that
+     * counts only once the change may have ended at other nodes.
      */
     private boolean mayHaveLostNotices(int partition, Topology topology) {
         boolean isReliedOn = topology.settled().owns(self, partition)
@@ -163,6 +163,7 @@ public final class Flushes {
                 return false;
             }
         } catch (UnreadableException e) {
+            // The outbox can't be read, and may hold undelivered notices. Answer that this loop can't vouch for them.
             flush.isComplete = false;
         }
         event.out()

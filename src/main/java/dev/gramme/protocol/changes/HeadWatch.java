@@ -110,7 +110,8 @@ final class HeadWatch {
         } else if (hasEntries) {
             then.accept(head);
         } else {
-            // A page is certain to have its copy only once the head has moved on.
+            // The cache had no room for the head's entries, and the publisher may not have copied that page to its own
+            // key yet. So read the head again, and use the copy only if the head has moved on meanwhile.
             requests.get(shard.head(), memory, otherwise, read -> {
                 Page present = Page.in(read);
                 if (present.number() == number) {
@@ -139,7 +140,8 @@ final class HeadWatch {
             then.run();
             return;
         }
-        // A reader that waits for the very next page relies on the publisher's message.
+        // The cached head may be stale, so read it again before answering. The exception is a reader that waits for the
+        // very next page, of which the publisher will tell this node.
         boolean needsRead = waitMillis == 0 || !head.behind(shard).equals(from) || isOutdated;
         long endNanos = requests.nowNanos() + waitMillis * EventContext.NANOS_PER_MILLI;
         readers.add(new Reader(from, endNanos, needsRead ? begunReads : -1, then, otherwise));
@@ -176,7 +178,8 @@ final class HeadWatch {
             readAgain();
         }
         serveReaders();
-        // Only now, so that the readers above could use the entries even if the cache has no room for them.
+        // The cache may have no room for the entries. Find that out only now, so that the readers above could still use
+        // them.
         if (!cacheMemory.tryResize(sizeBytes)) {
             cacheMemory.release();
             head = present.withoutEntries();

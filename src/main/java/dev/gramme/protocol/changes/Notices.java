@@ -138,7 +138,10 @@ public final class Notices implements OutboxConsumer {
                 : List.of();
     }
 
-    /** A former owner never gets the write in its hint, so this node sends the notice in its place. */
+    /**
+     * Adds a notice if a hint is dropped because its owner has given the partition away. That owner will never store
+     * the write, and so never send its notice, so this node does.
+     */
     @Override
     public List<Mutation> entriesForDropped(Mutation.DropHint hint, WriteId writeId, EventContext event) {
         return hasStreamOfKeys(hint.key(), event) && !event.cluster().owns(hint.owner(), hint.partition())
@@ -151,6 +154,8 @@ public final class Notices implements OutboxConsumer {
         long wallMillis = event.now().wallMillis();
         DeliveryQueue.Additions added = queue.additions();
         added.add(partition, new Notice(key, /* isDeferred= */ false).entry(), wallMillis);
+        // A majority of the key's owners is departing, and may answer the reader's get without this write. So announce
+        // the key again once the ring has settled, and reads go to the new owners.
         if (topology.losesMostOwners(partition)
                 && topology.latest().owns(self, partition)
                 && hasStreamOfKeys(key, event)) {
@@ -168,7 +173,8 @@ public final class Notices implements OutboxConsumer {
             Mutation.SetState set, BucketProperties bucket, Supplier<VersionSet> before, EventContext event) {
         ChangeStream stream = bucket.latestStream();
         boolean hasEnded = bucket.stream() == null;
-        // Changes from before the end of a history may still come with a transfer or a repair.
+        // A stream that was turned off needs no further notices, unless it is a history: a transfer or a repair may
+        // still bring unsent changes from before its end, and these must be published.
         if (stream == null || (hasEnded && !stream.isHistory())) {
             return false;
         }
@@ -184,15 +190,16 @@ public final class Notices implements OutboxConsumer {
      */
     private boolean isNews(ChangeStream stream, VersionSet before, VersionSet after) {
         if (stream.isHistory()) {
-            // The publisher's read makes the owners adopt a stray write, which adds its change.
+            // A value that no proposer has written is not among the unsent changes yet. Announce it anyway: the
+            // publisher's read makes the owners adopt the value, which adds its change.
             return Register.hasPlainValue(after)
                     || (UnsentChanges.areIn(after)
                             && !Register.of(after)
                                     .changes()
                                     .equals(Register.of(before).changes()));
         }
-        // A strong key (one with a register) may get a new tombstone without a delete, from a Paxos promise or a
-        // refused write.
+        // A strong key (one with a register) without a value may get a new tombstone from a Paxos promise or a refused
+        // write. A notice would show readers a delete that nobody has made, so send none.
         boolean staysEmpty = after.register() != null
                 && after.values().isEmpty()
                 && before.values().isEmpty();
@@ -203,7 +210,8 @@ public final class Notices implements OutboxConsumer {
         Notice notice = Notice.of(update.id().entry());
         boolean awaitsRing = notice.isDeferred()
                 && event.cluster().view().topology().losesMostOwners(update.id().partition());
-        // A bucket that once had a stream is unknown only while this node has lost its catalogue.
+        // If the bucket is unknown, this node has lost its catalogue, and would take the stream for ended and drop the
+        // notice. So the notice stays on disk until the buckets change, as a deferred one does until the ring settles.
         if (awaitsRing || !event.cluster().buckets().containsKey(notice.key().bucket())) {
             queue.putOff(update, /* isSoon= */ false);
             return;
@@ -224,6 +232,7 @@ public final class Notices implements OutboxConsumer {
     private void addToBatch(Key entry, Key key, long sinceMillis, Consumer<Boolean> done, EventContext event) {
         ChangeStream stream = event.cluster().bucket(key.bucket()).latestStream();
         if (stream == null) {
+            // The bucket no longer has any stream, so nobody will publish this notice. Drop it as if delivered.
             stalledSinceMillis.remove(entry);
             done.accept(true);
             return;

@@ -103,7 +103,8 @@ final class PageFill {
                     && written.returnedValue() instanceof Content returnedValue) {
                 add(key, UnsentChanges.Oldest.decode(returnedValue.value()));
             } else {
-                // Fail the key's notices, so that its replicas send them again.
+                // The key can't be read now. Fail its notices, so that its owners send them again, and fill the page
+                // with the other keys.
                 key.end(false);
             }
             advance();

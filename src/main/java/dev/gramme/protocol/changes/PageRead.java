@@ -147,7 +147,8 @@ final class PageRead {
         Event event = events.get(index);
         Consumer<ChangesOutcome> otherwise = failed -> {
             obstacle = failed;
-            // No later value can be used.
+            // The answer must end before this event, so later values would be read in vain. Reporting the size of a
+            // full page stops further reads.
             ended.accept(Page.MAX_BYTES);
         };
         requests.getValue(event.key(), index == 0 ? query.memory() : ahead, otherwise, read -> {

@@ -26,7 +26,8 @@ final class PageReservation {
     void reserve(Runnable then) {
         budget.whenNotFull(() -> {
             share.resize(wasSmall ? SMALL_PAGE_BYTES : LARGE_PAGE_BYTES);
-            // After a failure, a backlog may have built up.
+            // If this page fails, resize() is never called, and a backlog may build up. So expect a large page next,
+            // unless resize() reports a small one.
             wasSmall = false;
             then.run();
         });

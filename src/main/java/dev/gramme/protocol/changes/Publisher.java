@@ -236,7 +236,8 @@ final class Publisher {
     private void lookForLostPages(@Nullable Dot dot, Page page) {
         requests.get(shard.page(page.number() + 1), failed -> fail(), read -> {
             Page later = Page.in(read);
-            // A copy with a lower stamp is left from an earlier loss.
+            // Stamps rise, so a copy with a lower stamp than the head's is left over from an earlier loss, which has
+            // been dealt with.
             boolean hasLostPages =
                     later.number() != 0 && later.link().stamp() >= page.link().stamp();
             head = new Settled(dot, page.number(), page.link(), hasLostPages);
@@ -308,7 +309,8 @@ final class Publisher {
 
     /** Keeps as {@link #taken} only the keys whose noticed changes are all in this page, and puts the others back. */
     private void filled(Settled before, PageFill.Result page) {
-        // A page without entries may be one whose reads have failed.
+        // A page may be empty only because its reads have failed. Its size then says nothing about the next page, so
+        // keep the estimate.
         if (!page.entries().isEmpty()) {
             memory.resize(Page.sizeBytes(page.entries()));
         }
@@ -324,7 +326,8 @@ final class Publisher {
         if (entries.isEmpty()) {
             end(true);
         } else if (isSuperseded()) {
-            // The changes may belong to the next stream.
+            // This stream is no longer the bucket's latest, so the changes that were read may belong to the next one.
+            // Publishing and trimming them here would take them from that stream, so leave them alone.
             fail();
         } else if (before.link.isLast()) {
             // The shard is closed. These writes were not acknowledged before its end, so they are dropped unpublished.
@@ -346,7 +349,8 @@ final class Publisher {
     private Page.Link linkTo(Settled before, long wallMillis) {
         boolean mayStamp = requests.node.view().mayUse(Formats.PAGE_STAMPS, before.link.stamp() != 0);
         long stamp = mayStamp ? before.link.nextStamp(wallMillis, requests.nextId()) : 0;
-        // After a loss, the page follows nothing but itself, so no earlier position leads to it.
+        // If pages were lost, a reader that continued from an earlier page would skip their events unnoticed. So the
+        // new page names itself as its predecessor, and all earlier positions become invalid.
         return before.hasLostPages
                 ? new Page.Link(stamp, stamp, before.number + 1, isClosing)
                 : new Page.Link(stamp, before.link.stamp(), before.link.first(), isClosing);
@@ -363,6 +367,8 @@ final class Publisher {
             if (outcome instanceof PutOutcome.Written written) {
                 appended(page, written.dot());
             } else if (outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.CONDITION_FAILED) {
+                // A rival has replaced the head since it was read. Read it again, and settle the rival's page before
+                // filling this one anew.
                 begin();
             } else {
                 fail();
@@ -376,7 +382,8 @@ final class Publisher {
         watchers.forEach(watcher -> requests.node.send(watcher, new ShardMessage.Published(shard)));
         watchers.clear();
         reminded.clear();
-        // In a history the owners keep their notices until the trim, so that a successor finishes it.
+        // In a history, the page's changes must still be trimmed from their keys. The owners get their answer only
+        // after that: if this node crashes first, their notices make the next publisher finish the trim.
         if (!isHistory) {
             answer(true);
         }

@@ -12,7 +12,10 @@ public final class ReaderLease {
     /** For this long after the beginning of its last write, the holder may begin requests. */
     static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(4);
 
-    /** Leaves those requests eleven seconds. A node works on a batch of writes for at most ten. */
+    /**
+     * How long the key must stay unchanged before another copy takes over. That leaves the holder's last requests
+     * eleven seconds to end, and a node works on a batch of writes for at most ten.
+     */
     static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(15);
 
     /**
@@ -61,6 +64,7 @@ public final class ReaderLease {
     /** Returns whether this copy may act now. It renews the lease first if half of that has run out. */
     public boolean holds() {
         if (isHeld && ageNanos() >= VALID_NANOS / 2) {
+            // A renewal may take so long that the lease has run out again when it returns. Repeat it then.
             do {
                 save(known.position);
             } while (isHeld && ageNanos() >= VALID_NANOS);
@@ -95,7 +99,8 @@ public final class ReaderLease {
                 isHeld = true;
                 return true;
             }
-            // The conflict may be with a write of this copy whose answer was lost.
+            // The write was refused, but perhaps only because an earlier write of this copy took effect and its answer
+            // was lost. So give the lease up only if the key names another holder, and otherwise try again.
             before = register.read();
             if (!before.holder.equals(self)) {
                 isHeld = false;

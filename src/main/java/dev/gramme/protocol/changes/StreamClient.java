@@ -30,7 +30,10 @@ import java.util.function.LongConsumer;
  * callbacks calls {@code otherwise} if it fails.
  */
 final class StreamClient {
-    /** Publishing a page takes a {@link #trim} of each of its keys. On a busy node, one would always be refused. */
+    /**
+     * Publishing a page takes a {@link #trim} of each of its keys. A busy node would refuse at least one of so many
+     * requests, and so fail every page, unless they are retried.
+     */
     private static final RetryPolicy RETRIES = new RetryPolicy(8, 25, 100, RetryPolicy::isOverload);
 
     /** Only a full queue is worth waiting for. A reader that is short of memory gets a shorter answer at once. */

@@ -3,12 +3,19 @@
  * stream, because a hint may bring a write an hour late, and the log of a replica is gone with its disk. So the owners
  * of one strong key agree on the order.
  *
+ * <p>For example, n1, n2 and n3 own the key {@code cart}, and n4 publishes its shard, whose head holds page 7. A client
+ * writes {@code cart}. Each owner stores a notice with the value, and sends the key's name to n4. n4 combines the three
+ * notices into one event, replaces the head by page 8, and answers the owners, which drop their notices. It then copies
+ * page 8 to a key of its own. A reader that waits at n5 gets page 8 from the head, and the value of {@code cart} from
+ * its owners. Had n4 crashed before it answered, the owners would have sent their notices to the next publisher, and
+ * the key might appear twice.
+ *
  * <h2>Notices</h2>
  *
- * <p>An owner that stores new siblings of a key adds a <em>notice</em> to its outbox, in the same log record ({@link
- * Notices}). Once that is durable, it sends the key's name to the publisher of the key's shard. It drops the notice at
- * the answer, unless the key has changed again. Rebuilds and transfers to new owners cause no notices, or they would
- * announce whole partitions.
+ * <p>An owner that stores new siblings of a key adds a <em>notice</em> to its outbox, in the same log record
+ * ({@link Notices}). Once that is durable, it sends the key's name to the publisher of the key's shard. It drops the
+ * notice when the publisher confirms it, unless the key has changed again. Rebuilds and transfers to new owners cause
+ * no notices, or they would announce whole partitions.
  *
  * <h2>Pages</h2>
  *
@@ -21,8 +28,9 @@
  *
  * <p>A head goes back if most of its owners lose data, and its page numbers are then used again. So each page has a
  * stamp of its own and that of the page before ({@link Page.Link}), and a position has the stamp of the last page that
- * its reader has seen. A reader that had not reached the lost pages has a valid stamp. For its sake a publisher that
- * reads the head also looks for a copy of the next page, and if there is one, links its page to no earlier one.
+ * its reader has seen. A reader that had not reached the lost pages still has a valid stamp, and would skip their
+ * events unnoticed. So a publisher that reads the head also looks for a copy of the next page. If there is one, it
+ * links its new page to no earlier one, and that reader gets an error too.
  *
  * <h2>Keys</h2>
  *
@@ -45,8 +53,9 @@
  * <p>The proposer of a strong key adds each change to the key's {@linkplain dev.gramme.protocol.core.UnsentChanges
  * unsent changes}, and an owner that knows of the history accepts no state from a proposer that does not. The publisher
  * reads the changes from a majority ({@link PageFill}), as an accepted write may never be decided. It trims the changes
- * of page n from their keys <em>before</em> it reads any key for page n + 1. Otherwise it could publish what a rival
- * has just published. A state with unsent changes is not purged, nor is an expired value ({@link Expiries}).
+ * of page n from their keys <em>before</em> it reads any key for page n + 1. Otherwise it could repeat what a second
+ * publisher of the shard, a <em>rival</em>, has just published. A state with unsent changes is not purged, nor is an
+ * expired value ({@link Expiries}).
  *
  * <p>Writers are faster than a publisher, so they are held back in two ways. The writes of a key with a page's worth of
  * unsent changes wait at its proposer for the next trim. And a publisher whose keys wait too long has all proposers

@@ -34,9 +34,7 @@ final class EntryDelivery {
     private static final int MAX_IN_FLIGHT = 4_096;
     private static final int MAX_READS = 16;
 
-    /**
-     * The wait before a contradicted update is checked. Mostly this node is just behind, and soon has a newer update.
-     */
+    /** The wait before a contradicted update is checked. Usually this node is just behind, and soon has a newer one. */
     private static final int READ_AFTER_MILLIS = 200;
 
     /** See {@link IndexStore#get}. */
@@ -125,6 +123,8 @@ final class EntryDelivery {
         ClusterView view = event.cluster().view();
         Attempt attempt = new Attempt(update, update.takeUnsent(), view);
         Key entry = update.id().entry();
+        // The index was dropped while this update was pending. Sending it would only add an entry that must be removed
+        // again.
         if (attempt.state.isPresent() && Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
             queue.settled(update, attempt.state);
             return;
@@ -160,7 +160,9 @@ final class EntryDelivery {
         PendingUpdate update = attempt.update;
         Key entry = update.id().entry();
         if (!attempt.hasFailed && !attempt.hasMajority && !update.latest().equals(attempt.state)) {
-            // The owners that can be reached need the newer state now: a site may stay cut off for hours.
+            // Too few owners are up, and the entry has changed again during this attempt. Putting it off would leave
+            // the reachable owners with the old state for as long as a site is cut off, which may be hours. So send the
+            // newer state now.
             queue.release(update);
         } else if (attempt.hasFailed || !attempt.hasMajority) {
             event.out().count(MetricEvent.INDEX_DEBT_PUT_OFF);
@@ -168,14 +170,15 @@ final class EntryDelivery {
             // view has changed meanwhile, that scan has passed over this update, so ask for another one.
             queue.putOff(update, attempt.hasFailed || !event.cluster().view().equals(attempt.view));
         } else if (attempt.hasMissedPurge) {
-            // At once, because the next purge may come before a later attempt, and a scan that builds the index and
-            // waits for this update would then never end.
+            // An owner has refused the update because the message did not name its last purge. By a later attempt there
+            // may have been another purge, and a pass that waits for this update would never end. So send it again at
+            // once.
             queue.repeat(update, attempt.state);
         } else if (attempt.contradictedAt == 0
                 || PassMarks.isMark(entry)
                 || Entries.isDropped(entry.bucket(), event.cluster())) {
-            // Nobody has contradicted it, or there is no value to check: it marks a finished scan, or its index is
-            // gone.
+            // Nobody has contradicted the update, or there is no value to check it against: it is the mark of a pass,
+            // or its index was dropped.
             event.out().count(MetricEvent.INDEX_DEBT_PAID);
             queue.settled(update, attempt.state);
         } else {
@@ -188,7 +191,9 @@ final class EntryDelivery {
     void readContradicted(EventContext event) {
         while (reads < MAX_READS && !contradicted.isEmpty() && event.nanos() >= contradicted.peek().readNanos) {
             Attempt attempt = contradicted.remove();
-            // An owner that has given the partition away would not learn of a later change, so it overrides nothing.
+            // The check is needless if a newer update has replaced this one. It is unsafe if this node has given the
+            // value's partition away: it would not learn of a later change, and so never correct what it has
+            // overridden. In both cases the contradicted state is dropped.
             if (attempt.update.latest().equals(attempt.state)
                     && event.cluster().owns(self, attempt.update.id().partition())) {
                 read(attempt, event);

@@ -71,6 +71,7 @@ final class EntryResponder implements WriteWaiter {
                 event.out().await(writeId, responder);
             }
         } catch (UnreadableException e) {
+            // A partition can't be read. Refuse all items, so that their sender repeats them later.
             responder.hasFailed = true;
         }
         doubts.persist(event.out());
@@ -88,7 +89,8 @@ final class EntryResponder implements WriteWaiter {
             return false;
         }
         Key owned = item.state().isEmpty() ? Entries.valueOf(item.entry(), partitions) : item.entry();
-        // HIGHEST means that this node is a new owner, and has yet to learn of the last purge.
+        // A new owner that has yet to learn of the last purge has HIGHEST as its fence. It can't tell which updates
+        // would undo that purge, so it accepts none.
         return cluster.partitionOf(owned) == item.partition()
                 && cluster.owns(self, item.partition())
                 && cluster.purgeFences().minimumMergeFence(item.partition()).isOlderThan(PurgeFence.HIGHEST);

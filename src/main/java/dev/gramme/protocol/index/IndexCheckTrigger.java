@@ -71,7 +71,8 @@ public final class IndexCheckTrigger {
     }
 
     public void tick(EventContext event) {
-        // While any partition is incomplete, the loop that rebuilds the last one will ask.
+        // This loop has recovered a partition. If another one of the node is still incomplete, a check would come too
+        // early, and the loop that recovers the last one will request it.
         isDue |= hasRecovered.getAsBoolean() && isNodeComplete();
         if (hasHintedEntries && event.nanos() - quietNanos >= 0) {
             hasHintedEntries = false;
@@ -82,7 +83,8 @@ public final class IndexCheckTrigger {
             return;
         }
         if (!event.cluster().buckets().hasAny(Catalogue.Kind.INDEXED)) {
-            // A node with an empty disk may not know the buckets before it has heard from most members.
+            // No bucket has an index, as far as this node knows. But if it has started with an empty disk, it may not
+            // have learned the buckets yet. So the check stays due until it has heard from most members.
             isDue = !view.isCurrent();
         } else if (view.allSupport(Formats.TAGGED_PROPERTIES)) {
             isDue = false;

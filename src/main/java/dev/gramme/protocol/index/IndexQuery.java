@@ -40,7 +40,7 @@ public record IndexQuery(
         @Nullable Bytes prefix,
         boolean backwards) {
 
-    /** Such as 007 or a postal code. It does not equal the number 7. */
+    /** Digits with a leading zero, such as a postal code. A query for 007 finds that text, but not the number 7. */
     private static final Pattern PADDED_DIGITS = Pattern.compile("0[0-9]+");
 
     /**

@@ -171,7 +171,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                 }
             }
             case Doubts doubts -> keys.forEach(entry -> doubt(entry, event));
-            // DOUBTED is an absent entry. Dated after the stored state, it removes that.
+            // DOUBTED serves as a plain absent state here. Dated after the stored entry, it removes that entry.
             case Removal removal -> {
                 for (Key entry : keys) {
                     if (Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
@@ -244,6 +244,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         int ofValue =
                 event.cluster().partitionOf(Entries.valueOf(entry, view.ring().partitions()));
         NodeId owner = view.firstWritableOwner(ofValue);
+        // No owner of the value can be asked. The entry must not count as checked, so the page is repeated later.
         if (owner == null) {
             hasFailed = true;
         } else {

@@ -238,7 +238,7 @@ final class Passes {
             String hidden = Entries.bucketOf(bucket.bucket(), index);
             Key mark = marks().of(hidden, partition);
             EntryState passed = EntryState.of(store.read(partition, mark));
-            // An index that began with its bucket is built without a pass.
+            // An index that was created together with its empty table has no mark, but needs no pass to build it.
             boolean isBuilt = passed.isPresent() || index.isBuilt();
             long ageMillis =
                     event.now().wallMillis() - HybridLogicalClock.millis(Math.max(passed.time(), index.createdTime()));
@@ -304,6 +304,8 @@ final class Passes {
         if (next == null) {
             return null;
         }
+        // A page of buckets begins after a given name. To skip those without an index, continue after a name that sorts
+        // just before the next wanted one.
         String shortlyBefore = next.substring(0, next.length() - 1);
         return shortlyBefore.compareTo(last) > 0 ? shortlyBefore : last;
     }

@@ -75,6 +75,7 @@ public final class Projections {
             Bytes json = projection.itemBytes() > maxBytes ? Bytes.EMPTY : StoredItems.encode(projection);
             return json.size() > maxBytes ? Bytes.EMPTY : json;
         } catch (Refusal writtenOverRest) {
+            // The projection can't be encoded. The entry goes without it, so queries read the item.
             return Bytes.EMPTY;
         }
     }

@@ -81,7 +81,8 @@ final class RoutineChecks {
             if (isResting || ageMillis < intervalMillis) {
                 return false;
             }
-            // The loop looks only once in a pause, so it may use the time that has passed since.
+            // The loop may look for due checks only once an hour. If each rest began now, even a short one would allow
+            // only one partition's checks in that time. So a rest may begin up to an hour ago.
             long pauseNanos = Passes.MAX_PAUSE_MILLIS * EventContext.NANOS_PER_MILLI;
             restEndsNanos = Math.max(restEndsNanos, nowNanos - pauseNanos) + restNanos(bucket, index);
             return true;

@@ -1,13 +1,19 @@
 /**
  * Secondary indexes: they find the values of a bucket by a field of their JSON. The Dynamo paper has none.
  *
+ * <p>For example, an index finds orders by customer, and a client changes the customer of order {@code o1} from
+ * {@code ann} to {@code bob}. Its owners n1, n2 and n3 each store two updates with the new value: the entry
+ * ({@code ann}, {@code o1}) is absent, and ({@code bob}, {@code o1}) is present. Each sends them to the owners of those
+ * entries. n1 is first, so the equal updates of n2 and n3 change nothing. A query for {@code bob} now lists the records
+ * of that key, and finds {@code o1}.
+ *
  * <h2>Entries</h2>
  *
- * <p>An index is a hidden bucket of records, its {@linkplain Entries entries}. An entry's key is the
- * indexed field. Its sort key is the second field, if there is one, and then the name of the value. So a query is a
- * listing of one key's records, and entries are stored, moved, repaired and purged like all other states. An entry is
- * present or absent, and of two states the later one wins. In an index
- * over an array, a value has {@linkplain ArrayEntries an entry for each element}, up to a bound.
+ * <p>An index is a hidden bucket of records, its {@linkplain Entries entries}. An entry's key is the indexed field. Its
+ * sort key is the second field, if there is one, and then the name of the value. So a query is a listing of one key's
+ * records, and entries are stored, moved, repaired and purged like all other states. An entry is present or absent, and
+ * of two states the later one wins. In an index over an array, a value has {@linkplain ArrayEntries an entry for each
+ * element}, up to a bound.
  *
  * <p>The entry of a large DynamoDB item may also hold {@linkplain Projections a copy of some attributes}. Two states
  * with different copies contradict each other, like a present and an absent one.
@@ -16,10 +22,10 @@
  *
  * <p>An owner that stores a new state of a value, for whatever reason, must update the index: all entries of the new
  * state are present, and those that only the old state had are absent. It adds these <em>pending updates</em> to its
- * outbox, in the same log record as the state. It sends them to all owners of the entries, in batches, and
- * drops an update when a majority and all that are up have stored it ({@link EntryDelivery}). Each owner does so by
- * itself, so there is no leader, and the failure of one loses nothing. An update carries the timestamp of the value. So
- * the owners of a value mostly send equal states, of which only the first changes anything, and a late one loses.
+ * outbox, in the same log record as the state. It sends them to all owners of the entries, in batches, and drops an
+ * update when a majority and all that are up have stored it ({@link EntryDelivery}). Each owner does so by itself, so
+ * there is no leader, and the failure of one loses nothing. An update carries the timestamp of its value, so a delayed
+ * update loses against that of a newer value.
  *
  * <h2>Why an index converges</h2>
  *
@@ -31,9 +37,10 @@
  * state of an entry is therefore some owner's last update. That update is correct once this owner has the final state
  * of the value, which anti-entropy brings to all of them.
  *
- * <p>That needs the latest state to stay, but absent entries are purged. A pending update may be older than the purge,
- * because its sender will correct it. Nobody corrects a late copy of a message. So an entry's owner takes a state from
- * before its last purge only from a message that names that purge.
+ * <p>That argument needs the latest state to stay, but absent entries are purged, and an older update could then bring
+ * one back. If that update is still pending, its sender will correct it later. But nobody corrects a delayed duplicate
+ * of a message. So an entry's owner takes a state from before its last purge only from a message that names that purge,
+ * and so was sent after it.
  *
  * <h2>Passes</h2>
  *

@@ -88,14 +88,14 @@ public final class DeliveryQueue implements ScanTarget {
                 @Nullable EntryState before,
                 EntryState state,
                 PendingUpdate.@Nullable Watcher watcher) {
-            // A state that differs from the pending one must be later, to override it. One that agrees may have the
-            // same time.
+            // An earlier update of this entry may have been sent already, and the entry's owners keep the state with
+            // the later time. So a different state is dated after it, while an equal one may have the same time.
             EntryState latest =
                     before == null ? state : state.after(before.time() - (before.agreesWith(state) ? 1 : 0));
             mutations.add(new Mutation.SetPendingUpdate(id.partition(), id.entry(), latest.toVersionSet()));
             boolean isFull = open.size() >= MAX_IN_MEMORY || keyBytes >= MAX_KEY_BYTES;
-            // Without room, the update goes only to the disk, where a scan finds it. One with a watcher must stay in
-            // memory.
+            // The queue is full, so the update goes only to the disk, where a scan will find it. One with a watcher
+            // stays in memory anyway, because the disk does not keep the watcher, which would wait forever.
             if (update == null && isFull && watcher == null) {
                 scans.request();
                 return;
@@ -126,7 +126,8 @@ public final class DeliveryQueue implements ScanTarget {
 
         @Override
         public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
-            // A write that failed stays visible, to clients too. So its updates are delivered all the same.
+            // Even if the disk has failed to store the write, this node shows its state to clients. So the updates are
+            // delivered whatever the status is.
             added.forEach((update, state) -> {
                 if (update.unsent == null || update.unsent.time() <= state.time()) {
                     update.unsent = state;
@@ -150,7 +151,8 @@ public final class DeliveryQueue implements ScanTarget {
             VersionSet state = store.read(id.partition(), id.entry());
             return state == null ? null : EntryState.of(state);
         } catch (UnreadableException e) {
-            // If the new update's time is too early as a result, the entry's replicas say so, and it is dated anew.
+            // The pending update can't be read, so the new one may get too early a time. The entry's owners then
+            // contradict it, and it is checked and sent again with a later time.
             return null;
         }
     }
@@ -251,7 +253,7 @@ public final class DeliveryQueue implements ScanTarget {
         }
     }
 
-    /** A second attempt that ended the same update could drop a newer one of its entry from the disk. */
+    /** Guards against ending an update twice, which could drop a newer update of its entry from the disk. */
     private void checkHandedOut(PendingUpdate update) {
         Invariants.check(update.isBusy && open.get(update.id) == update, "only its one attempt ends a pending update");
     }

@@ -95,8 +95,8 @@ public final class Outbox {
         try {
             return before != null ? before : states.apply(set.partition(), set.key());
         } catch (UnreadableException e) {
-            // This is rare, as the state was read a moment ago. An index may keep stale entries as a result, until its
-            // daily check finds them.
+            // The old state was read a moment ago, but can't be read now. Go on without it: the new state's entries are
+            // still added, and an index keeps the stale ones until its next check removes them.
             return VersionSet.EMPTY;
         }
     }

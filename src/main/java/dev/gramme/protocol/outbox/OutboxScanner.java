@@ -55,9 +55,7 @@ final class OutboxScanner {
         private final ScanTarget target;
         private final @Nullable BackgroundBudget budget;
 
-        /**
-         * The partition being scanned; beyond the last one between two scans.
-         */
+        /** The partition being scanned; beyond the last one between two scans. */
         private int partition = Integer.MAX_VALUE;
 
         /** The last entry that was listed in that partition; null at its beginning. */
@@ -83,6 +81,8 @@ final class OutboxScanner {
                 try {
                     readPage(event);
                 } catch (UnreadableException e) {
+                    // This partition's outbox can't be read now, and must not hold up the others. Skip it, and return
+                    // to it in another scan.
                     target.scans().request();
                     nextPartition();
                 }

@@ -11,9 +11,14 @@
  *   <li>Transactions have a note for each lock, which is dropped together with the lock.
  * </ul>
  *
- * <p>Consumers keep only some entries in memory. The {@link OutboxScanner} finds the others after a start, an overflow
- * or a failed delivery. Each consumer has its own position and pace, so a backlog of index updates does not take the
- * memory of streams, and background throttling does not delay the recovery of locks.
+ * <p>For example, n1 stores an order in a bucket with an index and a stream. One log record holds the order, the update
+ * of its index entry, and its notice. n1 crashes after the fsync, before it has sent anything. After the restart, the
+ * {@link OutboxScanner} finds both entries on disk, and n1 sends the update to n2, n3 and n4, which own the index
+ * entry, and the notice to the publisher. It drops each entry once that is confirmed.
+ *
+ * <p>Consumers keep only some entries in memory, so the scanner also runs after an overflow or a failed delivery. Each
+ * consumer has its own position and pace, so a backlog of index updates does not take the memory of streams, and
+ * background throttling does not delay the recovery of locks.
  */
 @NullMarked
 package dev.gramme.protocol.outbox;

@@ -42,11 +42,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One search for DynamoDB items whose time to live has passed, in all tables. It covers the partitions of which this
- * node is the first owner that takes deletes.
- * A table's time to live is an attribute of its items that holds their expiry time.
- * The search lists candidates from this node's own copy, which may be outdated. So for each page, it reads the items
- * from their owners, confirms with a majority that the table still has expiry enabled, and deletes the items on the
- * condition that they are still expired.
+ * node is the first owner that takes deletes. A table's time to live is an attribute of its items that holds their
+ * expiry time. The search lists candidates from this node's own copy, which may be outdated. So for each page, it reads
+ * the items from their owners, confirms with a majority that the table still has expiry enabled, and deletes the items
+ * on the condition that they are still expired.
  *
  * <p>It works on several partitions at once, and on more when its {@link ReclaimPace} tells it to hurry. The items of a
  * page are handled concurrently, so that they share fsyncs. Anything that fails is left to the next search, which
@@ -151,6 +150,8 @@ final class ExpiryScan {
         try {
             step = next.get();
         } catch (Refusal renewedOrUnavailable) {
+            // The item was renewed meanwhile, or its owners are unavailable. If it is still expired, the next search
+            // finds it again.
             then.accept(false);
             return;
         }
@@ -209,7 +210,7 @@ final class ExpiryScan {
         }
 
         private void list(int partition, KeyRange range) {
-            // An item expires when its second is over.
+            // A time to live is given in whole seconds, and an item expires only when that second is over.
             long dueMillis = listed.confirmedMillis() - 1_000;
             client.list(
                     new ListCommand.ExpiredItems(
@@ -244,7 +245,8 @@ final class ExpiryScan {
                                 .ifPresent(call -> removals.add(new Removal(call, Math.max(size, MIN_ITEM_BYTES))));
                         ended.accept(size);
                     } else {
-                        // This ends the page. Its other keys have the same owners, and each would wait for its timeout.
+                        // The item can't be read. The page's other keys have the same owners, and each would wait for
+                        // its timeout. So report the size of a full page, which stops further reads.
                         unread.add(key);
                         ended.accept(PAGE_BYTES);
                     }

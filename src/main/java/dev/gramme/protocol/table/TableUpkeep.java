@@ -105,7 +105,10 @@ public final class TableUpkeep {
         new ExpiryScan(self, id, node, view, client, pace, done).nextTable();
     }
 
-    /** Whether this node does the tasks for which one node is enough: it is partition 0's first writable owner. */
+    /**
+     * Whether this node does the tasks for which one node is enough. They fall to partition 0's first writable owner,
+     * or to one with a full disk if there is no other.
+     */
     private boolean isFirst() {
         return self.equals(view.get().firstDeletingOwner(0));
     }

@@ -18,6 +18,11 @@
  * <p>The scanning node's confirmed time decides what has expired. A search that falls behind hurries, and in the end
  * slows writers down ({@link dev.gramme.protocol.core.pace.ReclaimPace}).
  *
+ * <p>For example, a session expires at 12:00, and n1 is the first owner of its partition. At 12:01, n1 lists the
+ * session from its own replica, reads it from the owners, and confirms that the table still has expiry enabled.
+ * Meanwhile a client extends the session through n2. n1 now sends its delete, on the condition that the session has
+ * expired. The condition fails, and the session stays.
+ *
  * <h2>Deleted tables</h2>
  *
  * <p>One node begins a background delete for the bucket of each deleted table ({@link DeletedTables}). A new table of
