@@ -162,6 +162,8 @@ public final class BackupReader {
     /** For a consistent backup, strong keys get back the states that they had at the snapshot's instant, its cut. */
     private BackupReply states(BackupRequest asked, BackupPage read, PurgeFence fence, EventContext context) {
         BackupPage page = asked.section() == BackupSection.SNAPSHOT ? snapshot.atCut(read) : read;
+        // A null page means that this loop has no confirmed snapshot. The present states may hold part of a
+        // transaction, so refuse.
         return page == null
                 ? BackupReply.refused(ReplicaStatus.NOT_OWNER)
                 : complete(asked.partition(), page, fence, context);
@@ -212,7 +214,8 @@ public final class BackupReader {
 
     /** Answers what an owner has read, unless the partition is incomplete or lost. */
     private BackupReply complete(int partition, BackupPage page, PurgeFence fence, EventContext context) {
-        // Checked after the page was read, so that every earlier loss is known.
+        // The partition may have lost data while the page was being read, and the backup would take a page with gaps
+        // for complete. So the status is checked only now.
         ReplicaStatus status =
                 CopyState.status(self, partition, context.cluster().view().topology(), incompletePartitions);
         return status == ReplicaStatus.OK ? answer(partition, page, fence, context) : BackupReply.refused(status);

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Once a tombstone has been purged, restoring an older copy of its key would bring the deleted value back. So the
  * page comes with fences, by which a later restore can tell whether it is too old.
  *
- * @param status OK; NOT_OWNER if the node does not own the partition in either ring, or lacks the snapshot that
- *     was asked for; STORAGE_BROKEN if it can't read its store; INCOMPLETE if it may have lost some of the partition.
- *     Without OK the page is empty
+ * @param status OK; NOT_OWNER if the node does not own the partition in either ring, or lacks the snapshot that was
+ *     asked for; STORAGE_BROKEN if it can't read its store; INCOMPLETE if it may have lost some of the partition, and
+ *     DAMAGED if it certainly has. Without OK the page is empty
  * @param fence the fence under which the page was read; a restore compares it with those of later purges
  * @param purgedFence the fence of the last purge that the node has carried out; 0 if there was none
  * @param dated a fence made from the present time ({@link dev.gramme.model.version.PurgeFence#ofBackup}), which is

@@ -58,6 +58,7 @@ final class BackupScan {
                 return new OwnedStates.Page(found, false);
             }
             Key from = order == 0 ? after : Key.positionBefore(token);
+            // Tokens are unsigned, so -1 is the highest one, and its keys reach to the end of the ring.
             Key until = token == -1 ? null : Key.positionBefore(token + 1);
             ReplicaStore.Page page = store.scan(asked.partition(), from, until, left, ReplicaStore.LEAST_ENTRY_BYTES);
             found.addAll(page.withDigests(true).entries());

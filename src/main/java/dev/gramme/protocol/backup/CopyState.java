@@ -30,14 +30,18 @@ public enum CopyState {
         if (!topology.owns(self, partition)) {
             return ReplicaStatus.NOT_OWNER;
         }
-        // A joining node is incomplete until its transfer ends, and that waits while any member is down.
+        // A node that is still receiving the partition is incomplete, and stays so while any member is down. Refusing
+        // would keep its writes out of every backup meanwhile, so it answers, and its copy counts as RECEIVING.
         if (losses.isIncomplete(partition) && !isReceiving(self, partition, topology)) {
             return ReplicaStatus.INCOMPLETE;
         }
         return losses.isDamaged(partition) ? ReplicaStatus.DAMAGED : ReplicaStatus.OK;
     }
 
-    /** While this holds, the change has ended nowhere, so every write still needs its quorum of the old owners. */
+    /**
+     * Whether this node gains the partition in a ring change that can't have ended anywhere yet, so that every write
+     * still needs its quorum of the old owners.
+     */
     private static boolean isReceiving(NodeId self, int partition, Topology topology) {
         return topology.gains(self, partition) && !topology.mayHaveMoved(partition);
     }

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param isOwner whether the backup reads those states anyway, so that such pointers can be left out
  */
 public record HintScan(Hints hints, int partition, Function<Key, VersionSet> ownStates, boolean isOwner) {
-    /** Large, because a command before 0.7 reads only the first page. */
+    /** Large, because the backup command of versions before 0.7 reads only the first page. */
     static final int PAGE_BYTES = 1 << 20;
 
     /** Bounds the work for a page that has little but pointers. */
@@ -42,7 +42,8 @@ public record HintScan(Hints hints, int partition, Function<Key, VersionSet> own
         for (List<Key> keys = keys(owners, after); !keys.isEmpty(); keys = keys(owners, keys.getLast())) {
             for (Key key : keys) {
                 boolean isLast = ++scanned >= MAX_KEYS;
-                // The last key marks the page's position, so it is included even if it has only pointers.
+                // The page ends here, and the backup will ask for the next one by this page's last key. So this key is
+                // included even if its hints only point to this node's own state.
                 VersionSet state = state(owners, key, /* followsPointers= */ !isOwner || isLast);
                 if (!state.isEmpty()) {
                     found.add(new Message.KeyState(key, StateDigest.of(state), state));

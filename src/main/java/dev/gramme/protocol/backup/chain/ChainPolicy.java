@@ -41,6 +41,8 @@ public final class ChainPolicy {
         if (chain.size() < MAX_FILES) {
             return new Next(chain.size(), 0);
         }
+        // The chain has too many files. The next one replaces those at its end that were merged as often as the last,
+        // but never the full copy.
         int fewest = chain.getLast().merges();
         int kept = chain.size();
         while (kept > 1 && chain.get(kept - 1).merges() == fewest) {

@@ -157,6 +157,8 @@ public final class BackedUpTransactions {
         if (stored == null) {
             return Optional.empty();
         }
+        // No key shows that this transaction has committed. Unless it had ended, it may still have been aborted, so its
+        // record is left out, and a retry runs it again.
         if (!committed.contains(keyState.key())) {
             return stored.record().state() == TransactionRecord.State.ENDED ? Optional.of(keyState) : Optional.empty();
         }

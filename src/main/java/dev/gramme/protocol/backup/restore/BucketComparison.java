@@ -49,9 +49,9 @@ final class BucketComparison {
         boolean isSet = target.buckets().containsKey(name);
         BucketProperties next = isSet ? filled(present, wanted) : wanted;
         boolean becomesStrong = next.policy() == ConflictPolicy.STRONG && present.policy() != next.policy();
-        // Keep the cluster's rules if the bucket has values, which another conflict policy or time to live may delete.
-        // If that can't be found out, assume so, unless it is to become strong: the nodes themselves refuse that for a
-        // bucket with values.
+        // The backup's rules differ from the cluster's. If the bucket has values, another conflict policy or time to
+        // live could delete some, so the cluster's rules stay. If the bucket can't be listed, assume that it has
+        // values, unless it is to become strong: the nodes themselves refuse that for a bucket with values.
         if ((isSet || becomesStrong)
                 && !differingRules(next, present).isEmpty()
                 && target.hasValues(name).orElse(!becomesStrong)) {

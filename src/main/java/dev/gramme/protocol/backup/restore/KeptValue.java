@@ -56,7 +56,10 @@ public record KeptValue(Key key, Reason reason) {
         return Optional.of(new KeptValue(keyState.key(), shown.isEmpty() ? Reason.DELETED : Reason.NEWER));
     }
 
-    /** Goes by the merged state and not by the one before, so that a resumed restore reports the key too. */
+    /**
+     * Whether the key would be deleted if it were not for the backup's versions. This looks at the merged state and not
+     * at the one before the restore, so that a resumed restore reports the key too.
+     */
     private static boolean isDeletedWithout(
             VersionSet backedUp, VersionSet found, ConflictPolicy policy, long wallMillis) {
         List<Version> others = found.siblings().stream()

@@ -5,8 +5,9 @@ import java.util.List;
 /**
  * Decides which partitions of a backup are restored.
  *
- * <p>A lost partition purges nothing, so its last backup stays restorable while the other partitions outgrow it. These
- * have all their data, and restoring them would only undo their deletes.
+ * <p>When all owners of a partition have lost data, it purges no tombstones, so its last backup stays restorable. The
+ * other partitions go on purging, and the same backup becomes too old for them. They have all their data, and restoring
+ * them would only undo their deletes, so only the lost partitions are restored then.
  */
 public sealed interface PartitionChoice {
     record All() implements PartitionChoice {}

@@ -27,7 +27,8 @@ final class RestoreCheck {
             Message.KeyState keyState, Action.Restore restore, GetOutcome outcome, EventContext began) {
         Key key = keyState.key();
         if (outcome instanceof GetOutcome.Failed failed) {
-            // Such a key can't be read until the loss is accepted, but a majority has acknowledged its restore.
+            // The owners of a strong key have lost data, and refuse reads until an operator accepts the loss. The check
+            // could not succeed before that. A majority has acknowledged the key's restore, so count it as restored.
             boolean isWithheld =
                     failed.failure() == Failure.DATA_LOST && began.cluster().policy(key) == ConflictPolicy.STRONG;
             return isWithheld
@@ -46,6 +47,8 @@ final class RestoreCheck {
                 ? !values.isEmpty() && RestoredVersions.replaces(restore, StrongKeyMachine.versionOf(found), false, now)
                 : !values.stream().allMatch(value -> found.context().covers(value.dot()))
                         && !ReusedDots.areIn(found, keyState.state());
+        // If tombstones were purged since the backup, a missing value may have been deleted after its restore, and have
+        // left no trace. That is no failure.
         boolean mayBePurged = restore.fence().isOlderThan(cluster.purgeFences().restoreFence(cluster.partitionOf(key)));
         return isMissing && !mayBePurged
                 ? new RestoreOutcome(

@@ -222,6 +222,8 @@ public final class RestoreOperation {
     }
 
     private RestoreOutcome compare(Page page, Message.KeyState keyState, GetOutcome outcome) {
+        // If the owners have lost the key's data, the read fails although the restore is the remedy. Such a key counts
+        // as empty, and any other failure fails the page.
         if (outcome instanceof GetOutcome.Failed failed && failed.failure() != Failure.DATA_LOST) {
             return new RestoreOutcome(failed.failure(), keyState.key() + ": " + failed.detail());
         }
@@ -239,7 +241,8 @@ public final class RestoreOperation {
     /** Begins the writes of a page, each as one of its open parts. RESTORED means only that they have begun. */
     private RestoreOutcome merge(Page page, EventContext context) {
         List<Message.KeyState> merged = List.copyOf(page.merged.values());
-        // A purge may have begun during the reads.
+        // A purge may have begun during the reads, and the merge could then bring deleted values back. So check the
+        // page again.
         if (refusal(merged, page.options.fence(), context) instanceof RestoreOutcome refusal) {
             return refusal;
         }
@@ -327,7 +330,8 @@ public final class RestoreOperation {
         PurgeFence fence = context.cluster()
                 .purgeFences()
                 .fenceOfRestored(context.cluster().partitionOf(key), page.options.fence());
-        // The key keeps its own plain past, and an older proposer could not decode that of the backup.
+        // The backup's state may have a plain past, which an older proposer could not decode. The key keeps its own
+        // anyway, so leave it out.
         Action.Restore restore = new Action.Restore(
                 Register.withoutPlainPast(keyState.state()),
                 BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST,

@@ -266,8 +266,8 @@ public final class RestorePlan {
         return Optional.of(new Message.KeyState(
                 bucket.equals(key.bucket()) ? key : Key.of(bucket, key.fullName(), partitions),
                 keyState.digest(),
-                // Outside strong buckets, drop the register, which would block all writes. Keys can have one there
-                // because older versions restored strong keys into any bucket.
+                // Older versions restored strong keys into any bucket, so a key may have a register although its bucket
+                // is not strong. There it would block all writes, so drop it.
                 state.register() == null || findings.strong.contains(key.bucket())
                         ? state
                         : new VersionSet(state.context(), state.siblings())));

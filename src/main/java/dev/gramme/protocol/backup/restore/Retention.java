@@ -113,9 +113,10 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
     }
 
     /**
-     * New keys can make up for the number of lost ones. So the last backup before a sudden collapse stays even then,
-     * and the first after it, by which later runs still see the collapse. A queue collapses again and again, so a pair
-     * gives way to a later one of at least half its size.
+     * Returns the last backup before a sudden collapse in the number of values, and the first one after it. New keys
+     * may later make up for the lost ones, so a comparison with the newest backup would miss the loss. The first of the
+     * pair stays for its data, and the second so that later runs still see the collapse. A bucket that serves as a
+     * queue collapses again and again, so a pair gives way to a later one of at least half its size.
      */
     private static Set<String> aroundCollapses(List<Backup> all) {
         List<Backup> good = all.stream()

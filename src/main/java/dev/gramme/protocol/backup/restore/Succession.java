@@ -52,7 +52,7 @@ public enum Succession {
         return Objects.equals(one.clusterId(), other.clusterId());
     }
 
-    /** Names rise even if clocks don't. */
+    /** Compares the names, because those of later backups are higher even if a clock has gone back. */
     private static boolean isBefore(Retention.Backup one, Retention.Backup other) {
         return one.name().compareTo(other.name()) < 0;
     }

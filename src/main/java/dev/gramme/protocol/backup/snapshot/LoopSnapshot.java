@@ -174,7 +174,8 @@ public final class LoopSnapshot {
                     && purge.keys().stream()
                             .map(KeyDigest::key)
                             .anyMatch(key -> !Entries.isHidden(key.bucket()) && saved.hadValue(key))) {
-                // A page is made from the keys that the store still has, so the backup would miss the saved value.
+                // A key that had a value at the cut has been deleted, and is now purged. Pages are made from the keys
+                // that the store still has, so the backup would miss the saved value.
                 giveUp("a key was deleted and purged during the backup");
             }
         }
@@ -195,7 +196,8 @@ public final class LoopSnapshot {
     /** Returns a page as it was at the cut; null if there is no snapshot. The page must have been read just now. */
     public @Nullable BackupPage atCut(BackupPage page) {
         BackupPage earlier = saved.atCut(page);
-        // The sweep does not know of every record right after a start or a rebuild.
+        // Right after a start or a rebuild, the sweep does not know every transaction record, so a decided one may
+        // first show up in this page. Its transaction may have been writing at the cut, so give up.
         if (earlier.keyStates().stream().anyMatch(keyState -> Sweep.isDecision(keyState.key(), keyState.state()))) {
             giveUp(SnapshotReply.BUSY);
         }

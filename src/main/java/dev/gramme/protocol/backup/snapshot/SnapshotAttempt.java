@@ -28,7 +28,7 @@ public final class SnapshotAttempt {
     /** The longest pause of transactions. Their default timeout leaves them enough time after it. */
     public static final int HOLD_MILLIS = 3_000;
 
-    /** After so long, the members that are still busy are left out. */
+    /** How long to wait for running transactions to end. Members that are still busy then drop out. */
     private static final int DRAIN_MILLIS = 1_500;
 
     /** Port: the members of the cluster. */

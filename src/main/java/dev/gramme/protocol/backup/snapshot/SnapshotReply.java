@@ -39,7 +39,7 @@ public record SnapshotReply(Optional<Objection> obstacle, long ringVersion, int 
         return step == SnapshotStep.HOLD && isCoordinating ? failed(BUSY) : loops.getFirst();
     }
 
-    /** The released API reports this only by its text. */
+    /** Whether transactions were still committing. The REST API has no code for that, so this compares the text. */
     boolean isBusy() {
         return obstacle.equals(Objection.of(BUSY));
     }

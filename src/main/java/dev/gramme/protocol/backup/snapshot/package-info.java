@@ -18,6 +18,10 @@
  * confirmed. There it had ended before the first cut. So all its writes had reached majorities, and the backup has
  * them. A transaction that committed after the last cut has left at most its locks, which a restore drops.
  *
+ * <p>For example, n1, n2 and n3 own all keys, and have begun to watch. n1 cuts. Then a transaction commits at n2 and
+ * n3, and has written only one of its two keys when these cut. Their snapshots would hold half of it. But both have
+ * stored its decided record, so they do not confirm. n1 alone is no majority, and the attempt fails.
+ *
  * <p>On a busy cluster these steps would never succeed, so the members first hold back new transactions for a moment.
  * Safety depends on neither that pause nor a clock. A restart, a ring change, lost data or a lack of memory make a
  * member give up its snapshot, and the backup begins again.

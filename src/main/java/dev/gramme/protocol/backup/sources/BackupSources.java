@@ -47,7 +47,8 @@ public final class BackupSources {
                 .filter(node -> node.clusterId().equals(named.clusterId()))
                 .map(MemberReport::settled)
                 .toList();
-        // Once a change has ended at any member, writes may go to the new owners alone.
+        // The named node may still be in a ring change that has ended at another member. Writes may then go to the new
+        // owners alone, so the new ring is the one that counts.
         this.settled = named.target() instanceof Ring target && rings.contains(target) ? target : named.settled();
         this.isRingDisputed = rings.stream().anyMatch(ring -> ring.version() > settled.version());
         answering.forEach(node -> admit(node, named));
@@ -122,7 +123,11 @@ public final class BackupSources {
                 .toList();
     }
 
-    /** Whether these copies overlap every majority of the partition's owners. */
+    /**
+     * Whether these copies overlap every majority of the partition's owners. Half of them are enough, unless some
+     * member has a later ring. The named node's half may then have been removed by force and have missed all writes
+     * since, so it takes a majority.
+     */
     boolean areEnough(int partition, Map<NodeId, CopyState> copies) {
         return count(settled, partition, copies, CopyState.INTACT)
                         >= (isRingDisputed ? settled.majority() : half(settled))

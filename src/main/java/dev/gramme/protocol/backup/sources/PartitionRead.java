@@ -17,9 +17,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to read a partition for a backup. It tells its caller whom to ask, and keeps the evidence for the
- * verdict. The caller reads the hints of the {@link #members}, then the Merkle root of each {@link #nextOwner}, and
- * then the states of the {@link #ownersToRead}. Not thread-safe.
+ * One attempt to read a partition for a backup. It tells its caller whom to ask, and records the answers that decide
+ * whether the read is complete. The caller reads the hints of the {@link #members}, then the Merkle root of each
+ * {@link #nextOwner}, and then the states of the {@link #ownersToRead}. Not thread-safe.
  */
 public final class PartitionRead {
     /** How often to read a partition while the read is {@linkplain PageFences#isTorn torn}. */
@@ -183,7 +183,10 @@ public final class PartitionRead {
         return new PartitionRead(sources, partition, readsEveryOwner, attempt + 1, leavesOut ? behind : Set.of());
     }
 
-    /** It takes a majority to overrule a copy that seems intact. */
+    /**
+     * Whether the read is complete without these members. If one of them reports an intact copy, it may be the one that
+     * is right, so it is left out only if a majority of intact owners remains.
+     */
     private boolean canDoWithout(Set<NodeId> members) {
         Map<NodeId, CopyState> others = new TreeMap<>(copies);
         others.keySet().removeAll(members);
