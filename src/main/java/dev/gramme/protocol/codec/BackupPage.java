@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A context covers dots that its version vector can't express.
  *   <li>A context has long ranges of such dots, a key has a sort key, or a state has a register.
  *   <li>A document has appended list elements, or a register has a transaction's lock or unpublished changes.
- *   <li>A state has the stub of an expired value.
+ *   <li>A state has the stub of an expired value, or resent writes.
  *   <li>A register has a plain past.
  * </ol>
  *

@@ -52,6 +52,8 @@ final class BundleCodec {
         for (int i = 0; i < size; i++) {
             Bytes bytes = in.bytes("a message");
             int type = bytes.size() < 2 ? 0 : Byte.toUnsignedInt(bytes.array()[1]);
+            // Bundles within bundles could nest deeply enough to overflow the stack, so an inner one is refused before
+            // it is decoded.
             Message message = isBundle(MessageTypes.numbered(type)) ? null : MessageCodec.decode(bytes);
             if (!kind.isInstance(message) || (i > 0 && !belongsTo(messages.getFirst(), message))) {
                 throw in.malformed("a message of type " + type + " does not belong into this bundle");

@@ -67,7 +67,10 @@ public final class CommandCodec {
             Arrays.stream(Failure.values()).map(Failure::reported).distinct().toArray(Failure[]::new);
     private static final Action NO_ACTION = new Action.Put(Content.delete());
 
-    /** These failures have no numbers. They travel as overload, and only their texts tell them from it. */
+    /**
+     * These failures have no numbers on the wire. They are sent as {@code OVERLOADED}, and the receiver recognises them
+     * by their texts, so those texts are part of the protocol.
+     */
     private static final List<PutOutcome.Failed> FINAL_OVERLOADS =
             List.of(PutOutcome.UNSENT_CHANGES_FULL, PutOutcome.HISTORY_BEHIND, PutOutcome.BATCH_FULL);
 

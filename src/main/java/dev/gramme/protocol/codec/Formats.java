@@ -4,8 +4,8 @@ package dev.gramme.protocol.codec;
  * The <i>format</i>, a numbered revision of the wire protocol, with which each feature came. A feature that adds a
  * message, a field or an enum constant needs a constant here, with a format that no release has yet. During a rolling
  * upgrade, code compares these numbers with the newest format that a member understands, before it sends that member a
- * message or allows the feature. The codecs use them to tell which fields a message has. The package description says
- * what each format adds.
+ * message or allows the feature. The codecs use them to tell which fields a message has. The package description has
+ * the rules for new formats.
  */
 public final class Formats {
     /** Still in use, because every message is sent in the oldest format that can express it. */

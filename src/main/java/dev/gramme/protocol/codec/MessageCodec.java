@@ -56,7 +56,8 @@ public final class MessageCodec {
     /** Encodes a {@link Message.Fragment} with a range of an encoded message, without copying that. */
     public static Slices fragment(long number, Lane lane, Slices whole, int from, int to) {
         Bytes empty = encode(new Message.Fragment(number, lane.ordinal(), whole.size(), from, Bytes.EMPTY));
-        // Its last byte is the length of the empty part.
+        // That encoding ends with one byte for the length of the empty part. Replace it by the real length, and append
+        // the range.
         ByteWriter header = new ByteWriter(2 * empty.size()).raw(empty.array(), 0, empty.size() - 1);
         return whole.rangeBehind(header.count(to - from).toBytes(), from, to);
     }
@@ -125,6 +126,7 @@ public final class MessageCodec {
         Message message = type.reader().read(in, format);
         in.end("a message of type " + number);
         int needed = type.formatOf(message);
+        // A message must come in the oldest format that can express it, or equal messages could have different bytes.
         if (needed != format) {
             throw in.malformed(
                     "a message of type " + number + " in format " + format + ", which needs format " + needed);

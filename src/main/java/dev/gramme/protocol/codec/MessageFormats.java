@@ -301,7 +301,11 @@ final class MessageFormats {
         return format;
     }
 
-    /** Any version that knows tags can store all of them, and refuses a catalogue that names a newer format. */
+    /**
+     * Returns the format in which a bucket is encoded. Tagged properties never need a later one than that which
+     * introduced tags: a version that knows tags can store even unknown ones, but would refuse a catalogue in a newer
+     * format.
+     */
     static int ofBucket(BucketProperties bucket) {
         if (!bucket.tagged().isEmpty()) {
             return Formats.TAGGED_PROPERTIES;

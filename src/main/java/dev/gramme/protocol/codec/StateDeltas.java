@@ -46,7 +46,8 @@ public final class StateDeltas {
     /** Like {@link #between}, but null for a strong key, whose deltas only its votes make. */
     public static @Nullable StateDelta ofDocument(VersionSet base, VersionSet state) {
         StateDelta delta = state.register() == null ? between(base, state) : null;
-        // A digest leaves out the checksums of replaced values, so a delta that changes only those would be skipped.
+        // The states may differ only in the checksums of replaced values, which a digest leaves out. The receiver would
+        // then take its old state for the new one, and skip the delta. So the whole state must be sent.
         return delta != null && delta.digest() == delta.baseDigest() && !state.equals(base) ? null : delta;
     }
 

@@ -117,7 +117,9 @@ public final class StateDigest {
         return hash;
     }
 
-    /** Gives the same result as the whole value. */
+    /**
+     * Hashes the stub of an expired value to the same result as the whole value, so that their replicas do not differ.
+     */
     private static long withStub(long before, Content stub) {
         long hash = with(with(before, Stub.valueBytes(stub), Stub.checksum(stub)), stub.idempotencyKey());
         for (int hashCode : Stub.hashCodes(stub)) {

@@ -16,7 +16,11 @@
  * <h2>Formats</h2>
  *
  * <p>The first byte of a message is the number of the oldest format that can express it, and the second byte is its
- * type. That much never changes. So nodes with different versions work together, and need not negotiate:
+ * type. That much never changes. So nodes with different versions work together, and need not negotiate.
+ *
+ * <p>For example, n1 understands format 19, and n2 only format 12. A {@code ReplicaPut} (type 3) with the first value
+ * of a plain key and no fence begins with the bytes 1 and 3, and with 2 and 3 if the value expires. n2 reads both. A
+ * put of a key with a sort key needs format 13, so n1 does not send it to n2. The rules are:
  *
  * <ul>
  *   <li>Within a format nothing changes: no type, no field, no order of fields, no enum constant. There are no optional
@@ -24,12 +28,12 @@
  *   <li>A new type, field or constant gets a new format: it raises {@link MessageCodec#FORMAT}, gets a constant in
  *       {@link Formats}, and {@link MessageCodec#formatOf} returns the new number for exactly those messages that need
  *       it. All others keep their bytes. Tests fix the bytes of each format.
- *   <li>A member's record names the newest format that the member understands. Other nodes send it nothing newer: such
- *       a message is undeliverable at once. A node whose record is not known yet gets only what the first release
- *       understands.
+ *   <li>A member's descriptor names the newest format that the member understands. Other nodes send it nothing newer:
+ *       such a message is undeliverable at once. A node whose descriptor is not known yet gets only what the first
+ *       release understands.
  *   <li>If a newer message arrives anyway, it is skipped, counted, and reported on both sides
  *       ({@link UnsupportedMessageException}). The other messages in its frame are accepted. The same happens to a
- *       malformed message: its seal was valid, so the cause is a bug and not an attack.
+ *       malformed message: its frame was authenticated, so the cause is a bug and not an attack.
  *   <li>The content of a {@linkplain StateDigest digest} is not part of a format. If a later version
  *       computed digests differently, exchanges between old and new nodes would find every key different and merge
  *       equal states. That costs time and changes nothing.

@@ -9,7 +9,7 @@ public sealed interface Rumour {
     /** The member's incarnation: a number that only the member raises, to override earlier rumours about it. */
     long incarnation();
 
-    /** The member's own record (SWIM: "alive"). */
+    /** The member's own descriptor (SWIM: "alive"). */
     record Alive(MemberDescriptor record) implements Rumour {
         @Override
         public NodeId member() {

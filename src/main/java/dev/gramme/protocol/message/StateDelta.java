@@ -20,8 +20,9 @@ import dev.gramme.model.version.VersionSet;
  */
 public record StateDelta(long baseDigest, long digest, Ballot accepted, Ballot promised, Bytes edits) {
     /**
-     * A document has no ballots, so {@code promised} names its new version instead. The time is inverted, which puts
-     * it below {@link Ballot#NONE}: version 0.7 would otherwise mistake a file that is ahead of its log for damage.
+     * Returns the delta of a document. A document has no ballots, so {@code promised} names its new version instead.
+     * Version 0.7 reads that field as a ballot, and would mistake a file that is ahead of its log for damage. So the
+     * time is inverted, which puts it below {@link Ballot#NONE}.
      */
     public static StateDelta ofDocument(long baseDigest, long digest, Version added, Bytes edits) {
         Ballot version =

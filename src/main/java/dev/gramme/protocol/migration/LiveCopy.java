@@ -152,7 +152,8 @@ public final class LiveCopy {
                 return;
             }
         } catch (MissedChangesException e) {
-            // The repair needs no stream. The saved position still shows the gap, in case it is interrupted.
+            // The stream has dropped changes, but the repair compares all items and needs no stream, so go on. If the
+            // repair is interrupted, the saved position still shows the gap.
         }
         // The repair deletes whatever the source lacks, so that must be the very table that was copied.
         if (!requireSameStream()) {
@@ -169,7 +170,8 @@ public final class LiveCopy {
     private List<Item> readStream() {
         requireNoneMissed();
         List<Item> keys = stream.advance();
-        // The process may have been suspended since the first check.
+        // The process may have been suspended since the first check, for so long that records expired before they were
+        // read. So check again.
         requireNoneMissed();
         return keys;
     }
@@ -186,12 +188,14 @@ public final class LiveCopy {
         String latest = source.latestStream();
         if (!latest.isEmpty() && !latest.equals(position.stream())) {
             String streams = position.stream() + ", but the source's stream is now " + latest;
-            // After the cut-over, nobody should be told to delete the table.
+            // The source has another stream, so this copy can't follow it. If the copy is finished, applications may be
+            // using the table already, so do not advise deleting it.
             throw position.isFinished()
                     ? new UnsafeException("it is a finished copy of " + streams + ". Import that into a new table")
                     : mustStartOver("the copy follows " + streams);
         }
-        // The stream's keys would be looked up in the wrong table, and their items deleted.
+        // The source names no stream, but the copy's stream is still enabled, so the user has named another table. The
+        // stream's keys would be looked up there, and the items that it lacks would be deleted.
         if (latest.isEmpty()
                 && !position.hasStreamEnded()
                 && !position.mayHaveMissedRecords(effects.wallMillis())

@@ -102,7 +102,8 @@ final class ShardCursor {
         if (nowMillis - position.recordMillis() < CopyPosition.KEPT_MILLIS) {
             throw new LiveCopy.MissedChangesException("the source's stream has lost recent records of " + id);
         }
-        // Only expired records are gone, and LiveCopy checks that it needs none of those.
+        // The last applied record is so old that it has simply expired. Continue with the oldest record that the shard
+        // still has: LiveCopy checks separately that no unread one can have expired.
         position = InShard.beginning(position.readUntilMillis());
     }
 
@@ -110,7 +111,8 @@ final class ShardCursor {
         emptyPages = 0;
         endAnswers = 0;
         StreamRecord last = page.getLast();
-        // A time in the future would hide that the copy falls behind.
+        // The source may date a record in the future, which would hide that the copy falls behind. So cap its time at
+        // the present.
         long millis = Math.min(last.wallMillis(), nowMillis);
         return new InShard(
                 last.sequence(),

@@ -58,14 +58,16 @@ final class StreamCursor {
 
     private void list(long nowMillis) {
         Listing first = source.shards(stream);
-        // The status may be newer than the shards in the same answer, and a listing is no snapshot. Ask again wherever
-        // a
-        // shard that it lacks would never be read.
+        // A listing is no snapshot: it may omit a shard, and its status may be newer than its shards. Usually the next
+        // listing makes up for that. But the last one of a disabled stream has no successor, and after a long pause an
+        // omitted shard may expire first. So list twice in those cases.
         boolean needsSecond = first.isDisabled() || nowMillis - listedMillis > LIST_TWICE_AFTER_MILLIS;
         Listing second = needsSecond ? source.shards(stream) : first;
         learn(first);
         learn(second);
         Set<String> listed = second.shards().keySet();
+        // The source has listed no shard at all. Believing that could end the copy with shards unread, so this listing
+        // does not count.
         if (listed.isEmpty()) {
             return;
         }

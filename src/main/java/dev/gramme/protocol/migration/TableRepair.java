@@ -70,7 +70,9 @@ public final class TableRepair {
             compared += items.size();
             progress.accept(compared);
         });
-        // Looking up each key costs far more of the source's capacity than its Scan, so count first.
+        // The target now has all items of the source, but may have further ones, which must be deleted. Finding them
+        // takes a lookup of each key in the source, which costs far more capacity than its Scan. So do that only if the
+        // counts differ.
         if (targetItems.getAsLong() != compared) {
             forEachPage(
                     target,

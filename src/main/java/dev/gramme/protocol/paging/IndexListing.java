@@ -198,6 +198,8 @@ public final class IndexListing {
         } else if (query.isStillTrue(candidate.entry, candidate.key, read, partitions)) {
             add(new ListOutcome.Entry(candidate.key.fullName(), asked.withValues() ? read : null));
         } else if (!read.isConfirmed()) {
+            // The value does not seem to match, but no owner has confirmed the read. Leaving it out could hide a match,
+            // so fail.
             throw new ReadFailedException(
                     Failure.UNAVAILABLE, "no owner of a value that the index lists could be read");
         }

@@ -29,7 +29,7 @@ public final class KeyListing {
     private static final int MIN_SURVEYED_PARTITIONS = 4;
     private static final int MAX_SURVEYED_PARTITIONS = 1_024;
 
-    /** Partitions that have yielded nothing are taken to be this many times too few for one key. */
+    /** While no key has been found, assume that one takes this many times the partitions that were read so far. */
     private static final int ASSUMED_RARITY = 32;
 
     private final LongSupplier clock;
@@ -106,7 +106,8 @@ public final class KeyListing {
     private Reading<?> survey(int partitions) {
         surveyEnd = position.partition() + partitions;
         atOnce = Math.min(atOnce, entriesLeft());
-        // If it comes to nothing, there must be time left to list the partitions one by one.
+        // The survey may fail or time out, and the partitions must then be listed one by one. So it gets only half of
+        // the time that is left.
         ListCommand.Keys first = pageOf(position.partition(), (untilNanos - clock.getAsLong()) / 2, memory);
         return Reading.list(new ListCommand.Survey(first, surveyEnd))
                 .invoke(outcome -> surveyed = outcome instanceof ListOutcome.Survey found ? found.pages() : Map.of());
@@ -172,7 +173,8 @@ public final class KeyListing {
                     if (partitionsRead == 0) {
                         throw new ReadFailedException(failed.failure(), failed.detail());
                     }
-                    // The client gets what there is. If the failure lasts, the next request shows it.
+                    // This partition has failed, but earlier ones were listed. End the page before it: if the failure
+                    // lasts, the client's next request begins here and reports it.
                     isCut = true;
                     return;
                 }

@@ -44,12 +44,14 @@ final class ChainedWalk implements Walk {
         if (left.isEmpty()) {
             return Reading.of(Stream.empty());
         }
-        // The finished walks count, so that a search for one item among many missing keys speeds up too.
+        // If one item is wanted and most of the keys are missing, beginning only that many walks would read the keys
+        // one by one. So each walk that has finished allows one more.
         List<Walk> walks = left.stream()
                 .limit(Math.min(atOnce, wanted + finished))
                 .map(Supplier::get)
                 .toList();
-        // A failure that lasts is reported when the walk has become the first.
+        // A walk that was begun in advance may fail, although the page may never need it. So its failure only ends this
+        // step, and is reported if it recurs when that walk is the first.
         ReadAhead<Step> steps = new ReadAhead<>(memory, failure -> true);
         for (Walk walk : walks) {
             int share = steps.size() == 0 ? wanted : Math.ceilDiv(wanted, walks.size());

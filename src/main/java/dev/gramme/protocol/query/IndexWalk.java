@@ -111,6 +111,8 @@ final class IndexWalk implements Walk {
         if (item != null && Objects.equals(entry, stored.entryOf(item, index))) {
             return item;
         }
+        // The item was deleted or changed, and no longer has this entry. Skip it, and keep later queries from merging
+        // the entry in again.
         items.recent().outdated(entry, beganNanos);
         return null;
     }

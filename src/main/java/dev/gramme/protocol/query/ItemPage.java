@@ -114,7 +114,8 @@ public final class ItemPage {
         Item inIndex = index == null ? item : index.project(item);
         boolean passesFilter = filter == null || filter.holdsFor(inIndex);
         if (!receiver.take(item, inIndex, passesFilter)) {
-            // A page needs one item to say where the next page begins.
+            // There is no memory for this item, so the page ends before it. If it is the first one, there is no key
+            // from which the client could continue, so the request fails.
             if (scanned == 0) {
                 throw ReadFailedException.noMemory();
             }

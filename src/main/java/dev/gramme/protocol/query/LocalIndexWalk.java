@@ -61,6 +61,8 @@ final class LocalIndexWalk implements Walk {
             if (failed.failure() != Failure.UNAVAILABLE) {
                 throw new ReadFailedException(failed.failure(), failed.detail());
             }
+            // The owners can't give a sorted listing now. An empty step makes the page ask again, and after several
+            // refusals this node sorts the items itself.
             if (++refusals == MAX_REFUSALS) {
                 fallback = startFallback.apply(remaining);
             }

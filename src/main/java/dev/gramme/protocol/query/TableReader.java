@@ -46,7 +46,10 @@ public record TableReader(StoredTable stored, Supplier<ClusterView> view, LongSu
                 : readAnywhere(key, memory).map(TableReader::jsonOf);
     }
 
-    /** Reads the item of an index entry. An unconfirmed read fails, because it might wrongly seem not to match. */
+    /**
+     * Reads the item of an index entry. If no owner has confirmed the read, the item may only seem to be missing, and
+     * the query would silently skip it. So such a read fails.
+     */
     Reading<Bytes> readIndexed(Key key, Reservation memory) {
         return stored.table().isAlwaysWritable()
                 ? readAnywhere(key, memory)

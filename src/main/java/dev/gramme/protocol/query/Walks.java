@@ -135,6 +135,8 @@ public final class Walks {
     private Walk collection(KeyCondition condition, @Nullable Item start, boolean backwards) {
         Item named = condition.constants();
         if (stored.table().key().isIn(named)) {
+            // The condition names a single item. If the request continues after a start key, an earlier page has
+            // examined that item already.
             return start == null ? only(stored.keyOf(named)) : new ChainedWalk(List.of());
         }
         KeyRange all = KeyRanges.ofItems(stored, condition, backwards);

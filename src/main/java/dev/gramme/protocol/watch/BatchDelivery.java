@@ -125,7 +125,8 @@ public final class BatchDelivery implements Watcher.Sink {
                 new FailedAttempt(Failure.UNAVAILABLE, "the handler does not answer: " + reason, 0);
             case Reply.Disconnected(String reason) ->
                 new FailedAttempt(Failure.UNCLEAR, "the handler does not answer: " + reason, 0);
-            // The handler may still be at work, and a retry could overtake it.
+            // The request has timed out, but the handler may still be working on it. A retry and the batches after it
+            // could overtake it, and events would take effect out of order. So give up.
             case Reply.TimedOut timedOut ->
                 throw new UndeliveredException(
                         "the handler has not answered within " + timeout().toSeconds()

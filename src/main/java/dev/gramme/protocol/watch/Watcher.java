@@ -123,7 +123,8 @@ public final class Watcher {
             events = events.subList(handled, events.size());
         }
         if (left > 0) {
-            // A page without events moves the position too, if it has writes to a table that changed nothing.
+            // Even a page without events may move the position, because a table's stream has no records for writes that
+            // changed nothing.
             advance(index, page.next());
             host.request(index, page.next());
         }
