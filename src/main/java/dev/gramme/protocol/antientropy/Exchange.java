@@ -290,7 +290,7 @@ public final class Exchange {
         request = null;
         bytes += MessageCodec.sizeHint(reply);
         if (reply instanceof TreeReply.TreeHashes hashes) {
-            // Learns of the peer's last purge of tombstones, which this node may have missed. 0: present fence unknown.
+            // The reply names the peer's last purge, which this node may have missed.
             event.cluster().purgeFences().observe(partitionPeer.partition(), PurgeFence.NONE, hashes.purgedFence());
         }
         if (reply.status() != ReplicaStatus.OK && !isIncompleteAndNeeded(reply)) {
@@ -333,8 +333,8 @@ public final class Exchange {
     }
 
     /**
-     * Whether the peer's partition is incomplete (it answers INCOMPLETE), and the exchange goes on all the same: this
-     * node's is incomplete too and needs what the peer has, or an operator has asked for the exchange.
+     * Whether the peer's partition is incomplete, and the exchange goes on all the same: this node's is incomplete too
+     * and needs what the peer has, or an operator has asked for the exchange.
      */
     private boolean isIncompleteAndNeeded(TreeReply reply) {
         return reply.status() == ReplicaStatus.INCOMPLETE && (isRebuild() || requested != null);
@@ -361,7 +361,8 @@ public final class Exchange {
         } else if (answered instanceof RepairRequest.RepairStates states) {
             stepFinished(fetches.keysMerged(states.keys(), page), event);
             if (step == Step.READY && fetches.hasMergedKeys()) {
-                // Wait even if all is durable, because the merged states are visible only after this event.
+                // The merged states must be read again, to send the peer what it lacks, but the store shows them only
+                // after this event. So wait even if no write is pending.
                 step = Step.WAITING_FOR_DISK;
             }
         } else {

@@ -215,7 +215,7 @@ public final class ExchangeInitiator {
     /** Whether this node's tree is ready for a rebuild. If not, has it built, and postpones the pair for a moment. */
     private boolean isBuilt(PartitionPeer partitionPeer, EventContext event) {
         if (!merkleTrees.isReady(partitionPeer.partition())) {
-            // The tree of a partition without a file is ready at once.
+            // Take a step of the build now, which is all that the tree of a partition without a file needs.
             treeBuildQueue.addForRebuild(partitionPeer.partition());
             treeBuildQueue.tick(event);
         }
@@ -235,7 +235,8 @@ public final class ExchangeInitiator {
             if (partitionPeer == null) {
                 return;
             }
-            // The active exchange may cover another bucket, or have passed the keys that the operator wants repaired.
+            // An exchange was requested for a pair that already has one. That one may cover another bucket, or have
+            // passed the keys in question, so the request waits for it to end and then runs on its own.
             if (requested != null && isActive(partitionPeer)) {
                 schedule.putBack(requested);
                 return;

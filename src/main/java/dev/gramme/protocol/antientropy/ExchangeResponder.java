@@ -80,7 +80,8 @@ public final class ExchangeResponder {
         while (mayRead()
                 && deferred.removeAdmitted(each -> budgetOf(each.request()), event.nanos())
                         instanceof DeferredRequests.Deferred<RepairRequest> next) {
-            // An abandoned request stays until its turn, so that a retry can take over its place.
+            // If the sender has timed out by now, skip the request. It was left in the queue until its turn, because a
+            // retry takes over its place there instead of starting at the back.
             if (!next.isAbandoned(Exchange.TIMEOUT_MILLIS, event)) {
                 answer(next.from(), next.request(), event);
             }
@@ -108,7 +109,8 @@ public final class ExchangeResponder {
         int partitions = event.cluster().view().topology().settled().partitions();
         int maxBytes = budgetOf(request).sliceBytes(MAX_PAGE_BYTES);
         PurgeFences fences = event.cluster().purgeFences();
-        // Taken before the read: a page must not claim to be newer than a purge that happens while it is read.
+        // A purge may happen while the page is read. With that purge's fence, the peer would accept states from before
+        // it, so take the fence first.
         PurgeFence fence = fences.fence(partition);
         Function<OwnedStates.Page, Message> withFences = page -> page.answering(request, fence, fences);
         switch (request) {

@@ -236,7 +236,7 @@ final class ExchangeSchedule {
             if (!unreachable.contains(partitionPeer.peer())) {
                 return partitionPeer;
             }
-            // When the peer is back, viewChanged makes the pair due again.
+            // The peer is down, so skip the pair. When the peer is back, viewChanged makes it due again.
         }
         return null;
     }

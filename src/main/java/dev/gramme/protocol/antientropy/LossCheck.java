@@ -68,7 +68,8 @@ public final class LossCheck {
 
     public void answer(NodeId from, IntactRequest request, EventContext event) {
         int partition = request.partition();
-        // An unchecked disk vouches for nothing, and the refusal makes the other node ask again.
+        // Until this node has checked whether its disk was rolled back, a copy that looks intact may lack writes. So it
+        // refuses, as it does for a partition that it does not own, and the other node asks again.
         boolean mayVouch = event.cluster().view().isDiskChecked()
                 && partition < event.cluster().view().ring().partitions()
                 && event.cluster().owns(self, partition);
@@ -100,16 +101,20 @@ public final class LossCheck {
         int partition = inquiry.partition;
         boolean wasOwner = event.cluster().view().topology().settled().owns(self, partition);
         boolean isOwnCopied = wasOwner && partitions.isOnlyCopied(partition);
+        // This node's copied directory would count as one of two that vouch for each other, but it may still turn out
+        // to be rolled back. Wait for the check of the disk.
         if (isOwnCopied && !event.cluster().view().isDiskChecked()) {
             return false;
         }
         int copied = Collections.frequency(inquiry.answers, ReplicaStatus.ONLY_COPIED) + (isOwnCopied ? 1 : 0);
         boolean isIntact = inquiry.answers.contains(ReplicaStatus.OK) || copied >= 2;
         if (!isIntact && wasOwner && inquiry.loss == IncompletePartitions.NONE) {
-            // The partition stays lost, unless an operator has just accepted that.
+            // This owner has asked about a lost partition, and no other copy is intact either. Leave the mark as it is:
+            // an operator may have accepted the loss here meanwhile, and setting the mark would undo that.
             return true;
         }
-        // A new owner's own mark is about a copy that no read has relied on.
+        // This node's own damage counts only if it was an owner before. No read has relied on a new owner's copy, so
+        // damage there says nothing about the partition.
         boolean isAnyDamaged =
                 inquiry.answers.contains(ReplicaStatus.DAMAGED) || (wasOwner && partitions.isDamaged(partition));
         boolean areAllOwnersGone = !wasOwner && inquiry.answers.isEmpty();
@@ -149,7 +154,10 @@ public final class LossCheck {
         clearMarkOfNonOwner(event.cluster().view().topology());
     }
 
-    /** A cancelled change leaves such marks, as does a lost partition that moves. Each costs an fsync, so one goes. */
+    /**
+     * Clears the mark of a lost partition that this node does not own, because the partition has moved or the change
+     * that brought it was cancelled. Each mark costs an fsync, so a call clears only one.
+     */
     private void clearMarkOfNonOwner(Topology topology) {
         for (int partition : loopPartitions.among(topology.settled().partitions())) {
             if (partitions.isLost(partition) && topology.settled().version() > 0 && !topology.owns(self, partition)) {

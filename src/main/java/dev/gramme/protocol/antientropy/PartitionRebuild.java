@@ -186,8 +186,9 @@ final class PartitionRebuild {
                 }
             }
         }
-        // Two cases must wait although no owner is left: see isOnlyOwnerInTransition, and mustStayIncomplete, which
-        // holds while new owners may have decided strong keys that the old ones know nothing of.
+        // All settled owners may have been compared while a ring change is in progress. The new owners can then hold
+        // writes that none of the old ones has: if this node is the only old owner, or if they have decided strong keys
+        // alone. In both cases the partition stays incomplete until the change has ended.
         if (complete
                 && !isOnlyOwnerInTransition(partition, view.topology())
                 && !cluster.mustStayIncomplete(partition)
@@ -262,7 +263,7 @@ final class PartitionRebuild {
 
     /**
      * Whether an incomplete partition has been compared with every other settled owner that a change in progress does
-     * not exclude. One that it evicts still counts, because nobody has given up its writes.
+     * not exclude. An evicted owner must be compared too, because its writes have not been given up as lost.
      */
     boolean isComparedWithAllButExcluded(int partition, ClusterView view) {
         Rebuild rebuild = rebuilds.get(partition);

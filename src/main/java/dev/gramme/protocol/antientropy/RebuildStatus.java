@@ -39,7 +39,8 @@ public record RebuildStatus(NodeId self, int owned, int left, SortedSet<NodeId> 
                 if (topology.evictsOwnerOf(partition)
                         && topology.evicted() instanceof NodeId evicted
                         && !evicted.equals(self)) {
-                    // Nobody has given up its writes, so the rebuild waits for it too.
+                    // The change evicts an owner, which may hold the last copy of a write. Unlike a forced removal, an
+                    // eviction does not give those writes up, so the rebuild waits for that owner too.
                     missingSources.add(evicted);
                 }
             }

@@ -89,8 +89,7 @@ final class RepairFetches {
             return ExchangeStatus.of(page.status());
         }
         PurgeFences purgeFences = event.cluster().purgeFences();
-        // A fence is the number of a purge of tombstones. This learns of the peer's last purge; the 0 stands for
-        // "present fence unknown".
+        // The page names the peer's last purge, which this node may have missed.
         purgeFences.observe(partition, PurgeFence.NONE, page.purgedFence());
         if (page.fence().isOlderThan(purgeFences.purgedFence(partition))) {
             // The peer has missed a purge, so its states could bring deleted values back. The next exchange tells it.

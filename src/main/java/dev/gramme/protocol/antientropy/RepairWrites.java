@@ -142,6 +142,8 @@ final class RepairWrites {
             acknowledged++;
             return null;
         }
+        // The peer's disk is full, so it would refuse the other writes too. Drop them, but let the exchange go on: this
+        // node may need what the peer holds to finish a rebuild.
         if (status == ReplicaStatus.STORAGE_FULL) {
             peerFull = true;
             waiting.clear();

@@ -4,10 +4,9 @@
  *
  * <p><b>Trees.</b> For each partition, every owner keeps a {@linkplain MerkleTree Merkle tree} (Merkle 1987) over the
  * states that its readers see. The partition's token range is divided into 4,096 equal leaves, under nodes with sixteen
- * children each. Two owners with the same data have the same root. If the roots differ, descending the tree finds the
- * leaves that differ, at sixteen hashes per level. A leaf is a sum over its entries, so a write updates it without
- * reading the others. Keys are ordered by token, so the keys of a leaf are neighbours in the store. The store provides
- * its trees through {@link MerkleTrees}.
+ * children each. Two owners with the same data have the same root. A leaf is a sum over its entries, so a write updates
+ * it without reading the others. Keys are ordered by token, so the keys of a leaf are neighbours in the store. The
+ * store provides its trees through {@link MerkleTrees}.
  *
  * <p><b>Exchanges.</b> For each pair of owners, one of the two begins an {@link Exchange} at
  * regular intervals ({@code ExchangeSchedule}):
@@ -21,6 +20,11 @@
  * </ol>
  *
  * <p>The other side ({@link ExchangeResponder}) only answers, and keeps no state.
+ *
+ * <p><b>Example.</b> n1 and n2 hold the same keys, but n1 has missed a write to {@code cart}. n1 sends its root hash,
+ * which differs from n2's. In each of three replies, one of n2's sixteen hashes differs, which leads to a single leaf.
+ * n2 lists that leaf's keys with their digests, and only {@code cart} differs. n1 fetches n2's state and merges it. The
+ * result equals n2's state, so n1 sends nothing back.
  *
  * <p><b>Guarantee.</b> Once writes have ceased and every two owners have completed an exchange, all owners hold the
  * same data, whichever of them had lost what, and without any read. Writes during an exchange do no harm: all that an

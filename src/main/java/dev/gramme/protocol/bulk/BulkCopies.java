@@ -101,8 +101,9 @@ public final class BulkCopies {
     }
 
     /**
-     * After a missed purge, a copy can't be installed until the next checkpoint. If the node learns of the other
-     * partitions' purges now, one checkpoint serves them all.
+     * Reports that a copy has revealed a missed purge. After such a purge, a copy can't be installed until the next
+     * checkpoint. So the node asks about its other partitions now: if it has missed their purges too, one checkpoint
+     * serves them all.
      */
     void purgeWasMissed() {
         onMissedPurge.run();

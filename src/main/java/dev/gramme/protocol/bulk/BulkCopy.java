@@ -156,6 +156,8 @@ final class BulkCopy implements Requester {
             return;
         }
         boolean isSourceDown = !event.cluster().view().isReadable(route.from);
+        // The source is down, and the keys could come from no other node. Giving up would gain nothing and lose the
+        // pieces received so far, so extend the deadline.
         if (isSourceDown && listener.needsSource()) {
             patienceEndsNanos = event.nanosIn(patienceMillis(receivedBytes));
         }
@@ -218,6 +220,8 @@ final class BulkCopy implements Requester {
             copies.purgeWasMissed();
         }
         fences.observe(partition, /* fence= */ PurgeFence.NONE, piece.purgedFence());
+        // One of the two nodes has carried out a purge whose fence is above the file's. The file could bring deleted
+        // values back, so start over with a new one.
         if (piece.fence().isOlderThan(PurgeFence.max(piece.purgedFence(), fences.purgedFence(partition)))) {
             startOver(event);
             return;

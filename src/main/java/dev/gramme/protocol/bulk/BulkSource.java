@@ -42,8 +42,8 @@ public final class BulkSource {
         /** The store's generation of the partition when the file was opened. It changes if the data is replaced. */
         final int generation;
         /**
-         * The fence of the latest purge that this node knew of when it opened the file. After a later purge the file
-         * could bring deleted values back, so the receiver refuses it.
+         * This node's current fence when it opened the file. After a later purge the file could bring deleted values
+         * back, so the receiver refuses it.
          */
         final PurgeFence fence;
         /** When the file is closed unless another request comes. */
@@ -102,7 +102,8 @@ public final class BulkSource {
     }
 
     public void tick(EventContext event) {
-        // This node could not hear requests while it was paused.
+        // There was no tick for a long time, so this process was paused and could not hear requests. The receivers may
+        // still be waiting, so restart the idle timeouts instead of closing their files.
         if (event.nanos() - lastTickNanos > BulkCopy.TIMEOUT_MILLIS * EventContext.NANOS_PER_MILLI) {
             sessions.values().forEach(session -> session.keepOpen(event));
         }
@@ -136,7 +137,10 @@ public final class BulkSource {
         return maySend ? ReplicaStatus.OK : ReplicaStatus.NOT_OWNER;
     }
 
-    /** Files are copied unchanged, whereas the pages of a transfer leave out what an older member can't read. */
+    /**
+     * Whether the receiver's version can read this node's files. Strong keys may have a field that an older version
+     * does not know. The pages of a transfer leave it out, but files are copied unchanged.
+     */
     private static boolean canReadFiles(NodeId receiver, ClusterState cluster) {
         return !cluster.hasStrongBuckets() || cluster.view().understands(receiver, Formats.PLAIN_PASTS);
     }
@@ -159,7 +163,7 @@ public final class BulkSource {
         }
     }
 
-    /** A node that owns the partition already asks for its file only to rebuild it. */
+    /** A receiver that already owns the partition is rebuilding it, which counts as recovery. */
     private BackgroundBudget budgetOf(NodeId from, BulkRequest request, EventContext event) {
         Topology topology = event.cluster().view().topology();
         return topology.restoresCopies() || topology.settled().owns(from, request.partition())
@@ -209,7 +213,7 @@ public final class BulkSource {
     private BulkPiece answerWith(
             BulkStore.Piece piece, BulkRequest request, long copy, Session session, EventContext event) {
         if (session.generation != store.generation(request.partition())) {
-            // The file may have been one that this node no longer trusts.
+            // The partition was dropped or has lost data since the file was opened, so the file can't be trusted.
             return refusal(request, ReplicaStatus.OUTDATED, event);
         }
         PurgeFence purgedFence = event.cluster().purgeFences().purgedFence(request.partition());

@@ -2,12 +2,16 @@
  * Moves a partition as a file, which is what fixed partitions are for (DeCandia et al. 2007, 6.2). A node that holds
  * little of a partition fetches the compressed blocks of another owner's file, and stores them without the commit log.
  *
+ * <p>For example, n4 gains a large partition from n1. It fetches n1's file piece by piece, checks it and installs it.
+ * Meanwhile a client has written the key {@code cart}, so n4 keeps its own state of that key and ignores the copied
+ * one. The transfer then compares Merkle leaves with n1, finds {@code cart} if the two states differ, and merges them.
+ *
  * <h2>A bulk copy only saves work</h2>
  *
  * <p>The copy goes <em>beneath</em> what the node has: it adds the keys that the node lacks, and changes no other. For
  * those keys, that equals a merge. It never makes a partition complete. The transfer or the exchange that asked for it
- * runs afterwards as usual, compares Merkle leaves, and merges what still differs. That includes the keys whose copied
- * states are hidden by writes that arrived meanwhile. So a copy may fail or be declined at any point.
+ * runs afterwards as usual, compares Merkle leaves, and merges what still differs. So a copy may fail or be declined at
+ * any point.
  *
  * <h2>The rules of a merge still hold</h2>
  *

@@ -132,7 +132,8 @@ final class FenceDiscovery {
 
     void topologyChanged(Topology next) {
         long version = next.settled().version();
-        // The new settled ring is neither the previous one nor the one that was proposed.
+        // If the new settled ring is neither the previous one nor the proposed one, this node has missed a whole
+        // change. The owners that it asked at its start may know nothing of later purges, so it asks again.
         boolean hasMissedChange = version != topology.settled().version()
                 && version != topology.latest().version();
         topology = next;
@@ -249,6 +250,8 @@ final class FenceDiscovery {
      * @return whether the node's data was read, which is enough work for one event
      */
     private boolean promiseFirst(int partition, PurgeFence fence, Effects out) {
+        // This node still has hints or states from before it began to join, and they may be the only copies. A new
+        // promise would discard them, so first hear from every owner whether a purge makes that necessary.
         if (journal.keepsAnything(partition)) {
             if (isAnyUnanswered(partition)) {
                 return false;
@@ -315,8 +318,9 @@ final class FenceDiscovery {
             unanswered.remove(question);
             int p = question.partition();
             purgedFences.computeIfPresent(p, (q, purgedFence) -> PurgeFence.max(purgedFence, reply.purgedFence()));
-            // If this owner has lost data, its fence may be lower than the purges of other owners. The fences remember
-            // those purges until the first promise is durable.
+            // An owner that has lost data may report a fence below the purges of the other owners, and a joining node
+            // may promise that fence first. So note every reported purge: one above the promise counts as missed, and
+            // FenceJournal reacts to it once the first promise is durable.
             fences.observe(p, reply.fence(), reply.purgedFence());
             if (fences.acceptsNothing(p)) {
                 firstFences.putIfAbsent(p, reply.fence());

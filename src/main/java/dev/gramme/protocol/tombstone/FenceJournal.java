@@ -132,7 +132,9 @@ final class FenceJournal {
             }
             case QUARANTINE -> {
                 if (!durable) {
-                    // The data is visible again. Comparisons with other owners in the meantime do not count.
+                    // The log has refused the record, so the outdated data is visible again. A rebuild that ran
+                    // meanwhile did not see that data, and must not make the partition complete. Try again after a
+                    // pause.
                     purgeStore.quarantineFailed(p);
                     remember(p, write.fence, event.nanosIn(RETRY_MILLIS));
                 }
@@ -193,6 +195,8 @@ final class FenceJournal {
                         : choosePartition(missed, event);
         if (next != null) {
             lastPartition = next.getKey();
+            // The versions that this node has created in this run must survive the quarantine. While another thread is
+            // still searching for them, come back with the next tick.
             if (purgeStore.holds(lastPartition) && !purgeStore.findOwnVersions(lastPartition, event)) {
                 remember(lastPartition, next.getValue(), event.nanos());
             } else if (quarantine(lastPartition, next.getValue(), event)) {
@@ -209,7 +213,10 @@ final class FenceJournal {
         });
     }
 
-    /** Returns whether the partition is to be quarantined. Otherwise it is judged again until the fence is promised. */
+    /**
+     * Returns whether to quarantine the partition. If the owners' answers say to keep the data, this starts the promise
+     * of the fence instead. Until that promise is durable, the missed purge is judged again with each tick.
+     */
     private boolean isWitnessed(int p, PurgeFence purgedFence, EventContext event) {
         PurgeWitnesses.Verdict verdict = witnesses.judge(p, purgedFence, event);
         if (verdict == PurgeWitnesses.Verdict.QUARANTINE) {
@@ -299,7 +306,7 @@ final class FenceJournal {
         List<Mutation> record = new ArrayList<>(hints.mutations());
         record.add(new Mutation.PromiseFence(p, purgedFence));
         if (holds) {
-            // Only an owner takes over the purged fence; 0 leaves it as it is.
+            // Only an owner takes over the purged fence; NONE leaves it as it is.
             record.add(new Mutation.QuarantinePartition(p, owns ? purgedFence : PurgeFence.NONE));
             record.addAll(minted);
         } else if (owns) {
@@ -312,8 +319,8 @@ final class FenceJournal {
     }
 
     /**
-     * Drops these hints first. The rest follows when their record is finished, because the promise must not reach the
-     * disk without them.
+     * Drops some hints in a record of their own, because not all can be dropped together with the promise. The caller
+     * tries again later: the promise must not reach the disk while an outdated hint is left.
      */
     private void dropHintsFirst(int p, PurgeStore.HintDrops hints, Effects out) {
         if (!hints.mutations().isEmpty()) {
@@ -370,7 +377,8 @@ final class FenceJournal {
      */
     boolean isStored(int partition, PurgeFence purgedFence, boolean gains, Effects out) {
         if (fences.isUnpromised(partition, purgedFence)) {
-            // This node has heard of it and is writing the promise.
+            // An owner has reported a purge that this node has not promised on its disk. That is handled like any
+            // missed purge, which ends with the promise, so wait for it.
             return false;
         }
         if (!gains || purgedFence.isAtMost(storedPurgedFences.getOrDefault(partition, PurgeFence.NONE))) {

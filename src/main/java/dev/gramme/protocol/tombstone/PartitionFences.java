@@ -28,11 +28,11 @@ public final class PartitionFences implements PurgeFences {
         /** The highest promise for a purge that may remove clients' data. Older backups are refused. */
         PurgeFence restore;
 
-        /** The fence below which data is being quarantined, by a log record that also promises it; 0 if none. */
+        /** The fence below which data is being quarantined, by a log record that also promises it; else NONE. */
         PurgeFence quarantining = PurgeFence.NONE;
         /**
          * While this node is still asking the owners for their fences, the lowest fence of a state that it merges;
-         * otherwise 0. The purged fence is a lower limit in any case.
+         * otherwise NONE. The purged fence is a lower limit in any case.
          */
         PurgeFence mergeFloor = PurgeFence.NONE;
         /** The same for hints. */
@@ -116,8 +116,8 @@ public final class PartitionFences implements PurgeFences {
     }
 
     /**
-     * Takes note of another node's fences, each 0 if unknown. A purged fence above this node's promise reveals a missed
-     * purge, to which {@link FenceJournal} reacts.
+     * Takes note of another node's fences, each NONE if unknown. A purged fence above this node's promise reveals a
+     * missed purge, to which {@link FenceJournal} reacts.
      *
      * <p>A fence exists only after all owners have confirmed the keys of its purge. So a node that does not own the
      * partition adopts a higher current fence at once. An owner waits until the purge's leader asks it, because it may

@@ -69,7 +69,7 @@ final class PartitionPurge {
             lastKey = null;
         } else {
             candidates.addAll(page.keys().subList(0, Math.min(room, page.keys().size())));
-            // The next page begins behind the last key that found room.
+            // If the page has more keys than the round can take, the next page begins after the last key taken.
             lastKey = page.keys().size() > room ? page.keys().get(room - 1).key() : page.last();
             latestMillis = Math.max(latestMillis, page.latestMillis());
             isInternal &= page.isInternal();

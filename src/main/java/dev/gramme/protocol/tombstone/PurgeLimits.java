@@ -68,7 +68,7 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
         return ageMillis == NEVER;
     }
 
-    /** How long a value stays whole after its expiry. It is at least as long as a right clock may be ahead. */
+    /** How long a value stays whole after its expiry. This is at least as long as a correct clock may be ahead. */
     public int stubAfterMillis() {
         return Math.clamp(ageMillis / 4, MIN_STUB_AFTER_MILLIS, MAX_STUB_AFTER_MILLIS);
     }

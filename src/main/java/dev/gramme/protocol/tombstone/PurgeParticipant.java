@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * This node's side of the purge rounds that any node leads, itself included. It answers three requests:
+ * This node's side of the purge rounds that any node leads, itself included. A round has three requests:
  *
  * <ol>
  *   <li>{@link PurgeRequest.Ask}: as an owner, it confirms the keys that it holds in the same state and could purge.
@@ -27,6 +27,8 @@ import java.util.TreeMap;
  *       hint of the partition.
  *   <li>{@link PurgeRequest.Commit}: as an owner, it removes the keys.
  * </ol>
+ *
+ * <p>Outside rounds, it answers the questions of {@link FenceDiscovery} and {@link PurgeWitnesses}.
  *
  * <p>Promises and purges are answered only when they are durable. The leader repeats its requests, so one that can't be
  * served now may go unanswered. {@code NOT_OWNER} is the general refusal. In a round, a request's {@code ring()} is the
@@ -190,7 +192,8 @@ final class PurgeParticipant {
             sender.send(asked.from, promiseReply(raise, ReplicaStatus.OK, raise.fence()));
             return;
         }
-        // A request that has ended in this event may have left a hint, which the stores do not show yet.
+        // A request that has ended in this event may have left a hint that the stores do not show yet. The promise
+        // would overlook it, so it also waits while there are unapplied writes.
         boolean nothingOlder = !purgeStore.hasUnappliedWrites()
                 && !purgeStore.keepsHints(partition)
                 && (owner || !purgeStore.holds(partition))
@@ -211,7 +214,8 @@ final class PurgeParticipant {
             return;
         }
         participantHashes.put(partition, commit.ring());
-        // If this node never promised the fence, it has missed a purge. It then quarantines its data instead.
+        // A leader commits only after all nodes have promised. If this node's disk lacks that promise, it has gone back
+        // in time and may hold older copies. Treat that as a missed purge, and remove no keys.
         fences.observe(partition, PurgeFence.NONE, commit.fence());
         if (journal.isWriting(partition) || fences.isUnpromised(partition, commit.fence())) {
             return;

@@ -22,7 +22,7 @@ final class PurgePass {
 
     private static final int HURRIED_PAGE_BYTES = 512 << 10;
 
-    /** Even if a round has room for fewer, so that keys which must stay are passed quickly. */
+    /** Read even if the round has room for fewer, so that the scan gets past unpurgeable keys quickly. */
     private static final int MIN_PAGE_KEYS = 64;
 
     /** The assumed size of a partition's last page, which may be empty. */

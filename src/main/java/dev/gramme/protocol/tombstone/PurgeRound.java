@@ -93,7 +93,7 @@ final class PurgeRound {
     /** The highest fence of an earlier purge at any owner. It lets a member notice that it has missed one. */
     private PurgeFence purgedFence = PurgeFence.NONE;
 
-    /** The fence of this round; 0 until the keys are confirmed. */
+    /** The fence of this round; NONE until the keys are confirmed. */
     private PurgeFence fence = PurgeFence.NONE;
 
     /**
@@ -283,7 +283,8 @@ final class PurgeRound {
             return false;
         }
         highestFence = PurgeFence.max(highestFence, done.fence());
-        // A member that names another fence already uses a higher one, from another round.
+        // The member has refused, or already uses a higher fence from another round. This round can't get its promise,
+        // so give up. A later round chooses a fence above the one named here.
         if (done.status() != ReplicaStatus.OK || !done.fence().equals(fence)) {
             giveUp();
             return false;

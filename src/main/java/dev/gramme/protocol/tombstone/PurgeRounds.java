@@ -123,7 +123,7 @@ final class PurgeRounds {
     /** Returns a partition that has begun and waits for its next page; null if there is none. */
     @Nullable
     PartitionPurge awaitingPage(Ring settled) {
-        // Other nodes may lead some of them since the ring has changed.
+        // The ring may have changed, or a partition may have lost data. Drop those that this node no longer leads.
         begun.removeIf(each -> each.round() == null && !leads(each.partition, settled));
         return begun.stream().filter(each -> each.round() == null).findFirst().orElse(null);
     }
@@ -181,7 +181,7 @@ final class PurgeRounds {
         }
         NodeId member = round.notPurging();
         if (member != null) {
-            // The other rounds would fail too.
+            // A member has purges disabled. Every round needs every member, so give up the others too, and pause.
             pass.refused(begun.stream().mapToInt(each -> each.partition).min().orElse(purge.partition), event);
             begun.clear();
             warnOnce(member);

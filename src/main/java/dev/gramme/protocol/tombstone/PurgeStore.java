@@ -58,7 +58,7 @@ public interface PurgeStore {
     /** Whether this node holds data of the partition as an owner does, even if it no longer owns it. */
     boolean holds(int partition);
 
-    /** Whether this node owns the partition and may have lost some of it. */
+    /** Whether this node's copy of the partition is incomplete or damaged. */
     boolean isIncomplete(int partition);
 
     /** Whether the disk accepts purges and promises now, as a full one usually does. */

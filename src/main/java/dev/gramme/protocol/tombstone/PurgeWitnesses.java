@@ -76,7 +76,10 @@ final class PurgeWitnesses {
         carriedOut.merge(partition, fence, PurgeFence::max);
     }
 
-    /** Call this before the promise of {@link Verdict#KEEP}, which must not count as a witness against others. */
+    /**
+     * Notes that this node is about to promise the fence only because it {@linkplain Verdict#KEEP keeps} its data. Such
+     * a promise is no evidence of the purge, so other nodes that ask are still told {@code MISSED}.
+     */
     void overruled(int partition, PurgeFence fence) {
         overruled.merge(
                 partition,
@@ -115,7 +118,8 @@ final class PurgeWitnesses {
     Verdict judge(int partition, PurgeFence fence, EventContext event) {
         ClusterView view = event.cluster().view();
         Topology topology = view.topology();
-        // A purge does not wait for a node that has been removed, and an empty node has nothing to lose.
+        // Two cases need no witnesses. A node that is not a member, or is being removed by force, may really have been
+        // left out of a purge. And a node that holds nothing of the partition loses nothing by a quarantine.
         if (!topology.settled().memberIds().contains(self)
                 || !view.serves(self)
                 || (!store.holds(partition) && !store.keepsHints(partition))) {
@@ -130,6 +134,8 @@ final class PurgeWitnesses {
         }
         List<NodeId> silent = ask(inquiry, topology.remainingOwners(partition, self), event);
         Collection<Knowledge> answers = inquiry.answers.values();
+        // Two owners, perhaps including this node, hold data and have missed the purge. They may have the only copies
+        // of an acknowledged write, which would be lost if both quarantined it. So keep the data.
         if (Collections.frequency(answers, Knowledge.MISSED)
                         + (topology.settled().owns(self, partition) ? 1 : 0)
                 >= 2) {
@@ -141,11 +147,15 @@ final class PurgeWitnesses {
         if (answers.contains(Knowledge.CARRIED_OUT) || Collections.frequency(answers, Knowledge.PROMISED) >= 2) {
             return Verdict.QUARANTINE;
         }
-        // The data on a new disk is hardly older than the purge, so it need not wait for an owner that is down.
+        // The answers do not confirm the purge, but an owner that is down still might. Wait for it, unless this copy
+        // started empty: then it is unlikely to hold purged values, so keep it without waiting.
         return silent.isEmpty() || startedEmpty.get(partition) ? Verdict.KEEP : Verdict.WAIT;
     }
 
-    /** Returns the owners that have not answered. One whose version can't be asked is taken to confirm the purge. */
+    /**
+     * Returns the owners that have not answered. An owner whose version is too old to be asked counts as confirming the
+     * purge.
+     */
     private static List<NodeId> ask(Inquiry inquiry, List<NodeId> owners, EventContext event) {
         ClusterView view = event.cluster().view();
         owners.stream()

@@ -2,13 +2,24 @@
  * Purges tombstones once no older copy of their keys can come back. A purge never lets a deleted value return and never
  * loses an acknowledged write, despite crashes and lost or delayed messages. The exceptions are listed at the end.
  *
- * <p>The script {@code src/test/resources/scripts/purge.txt} shows an example, message by message.
+ * <h2>An example</h2>
+ *
+ * <p>n1, n2 and n3 own a key. A client writes "milk", and deletes it a little later. A day passes.
+ *
+ * <ol>
+ *   <li>n1, the first owner, sends all members the tombstone's digest. n2 and n3 confirm that they hold the same.
+ *   <li>n1 chooses fence 7. The owners promise it, and then n4, once it has delivered its hints of the partition.
+ *   <li>The owners forget the key, and record 7 as their purged fence.
+ *   <li>A delayed copy of the put of "milk" reaches n2, which has no tombstone left to defeat it. But the message
+ *       carries fence 6, so n2 refuses it.
+ * </ol>
+ *
+ * <p>The script {@code src/test/resources/scripts/purge.txt} shows such a run message by message.
  *
  * <h2>The problem</h2>
  *
- * <p>A delete writes a tombstone. A replica that has the tombstone discards older copies of the value. A replica that
- * has forgotten it mistakes an older copy for a new write, and the deleted value is back. Older copies survive in five
- * places:
+ * <p>A replica that has forgotten a tombstone mistakes an older copy for a new write, and the deleted value is back.
+ * Older copies survive in five places:
  *
  * <ul>
  *   <li>at an owner that missed the delete;
@@ -138,7 +149,6 @@
  *       wrote in this run; less with a small heap. The rest is quarantined too.
  *   <li><b>Versions of one actor from two runs.</b> If a version of this run is a sibling of one that the same actor
  *       created in an earlier run, no context can tell them apart, and both are quarantined.
- *   <li><b>A pause.</b> The node looks for its own writes within one event, during which the loop does nothing else.
  *   <li><b>A write without a context while a partition is being quarantined.</b> If the log then refuses the record,
  *       this write replaces what the node held of the key before. Versions that only this node had acknowledged (W =
  *       1), and those beyond the limits above, are lost.

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class HandoffBeforeDrop {
     static final int PAGE_BYTES = 64 << 10;
 
-    /** A node outside the ring has no clients that would wait during a page. */
+    /** Larger, because a node outside the ring has no clients that a page would delay. */
     private static final int OUTSIDE_PAGE_BYTES = 256 << 10;
 
     /**

@@ -147,6 +147,8 @@ public final class IncomingTransfers {
     private void startTransfers(EventContext event) {
         Proposal.Id id = proposal;
         Topology topology = event.cluster().view().topology();
+        // If an abandoned bulk copy is still deleting its partial file, wait for it. Otherwise the new transfer could
+        // not begin a bulk copy of its own, and would move the whole partition key by key.
         while (id != null
                 && active.size() < pullsAtOnce
                 && !queue.isEmpty()
@@ -158,7 +160,8 @@ public final class IncomingTransfers {
                 // One per tick, because each takes an fsync.
                 return;
             } else if (sources.isEmpty()) {
-                // This is the only owner that is left, and its copy is as good as before.
+                // This node already owns the partition, and all other owners are removed by force. There is nobody to
+                // copy from, and its own copy is no worse than before.
                 event.out().partitionReceived(id, partition, 0, 0);
             } else {
                 SourceSelection selection = new SourceSelection(
@@ -179,7 +182,11 @@ public final class IncomingTransfers {
         }
     }
 
-    /** The change must not end before the loss is on the disk, or the empty copy would pass for an intact one. */
+    /**
+     * Ends the transfer of a partition whose owners are all removed by force, so that there is nothing to copy. The
+     * empty copy must not pass for an intact one, so it is reported as received only once the loss is on the disk.
+     * Until then it returns to the queue.
+     */
     private void receiveAsLost(Proposal.Id id, int partition, EventContext event) {
         IncompletePartitions incomplete = transferStore.incompletePartitions();
         long loss = incomplete.lossOf(partition);

@@ -92,9 +92,12 @@ public final class PartitionCleanup {
         for (int p : loopPartitions.among(next.settled().partitions())) {
             boolean isOwned = next.settled().owns(self, p);
             boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
-            // An evicted member may have missed the end of the change that filled the partition.
+            // An evicted member may have missed the end of the change that filled the partition, and then can't tell
+            // whether the owners have all that it holds. So it does not rely on that.
             filledByOwners.set(
                     p, !isOwned && !next.latest().isEvicted(self) && (filledByOwners.get(p) || isGainedEmpty));
+            // This node once ran alone or was removed, and has rejoined the cluster. It may hold writes that no owner
+            // has, so it must hand the data off before it drops it.
             boolean mayHaveLoneWrites =
                     hasRejoined && (isStart || next.gains(self, p)) && !filledByOwners.get(p) && transferStore.holds(p);
             notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || mayHaveLoneWrites));

@@ -133,8 +133,9 @@ final class PartitionTransfer {
     }
 
     /**
-     * A new owner must ask. So must a damaged one that has copied from all others: after a change that lowers N, no
-     * owner may be left to vouch for its rebuild.
+     * Whether to run the {@link LossCheck} before the transfer ends. A new owner always does. So does an owner with a
+     * damaged copy that has just copied from all other owners: if the change lowers N, they are about to drop the
+     * partition, and its rebuild would later find no intact owner and report a loss that has not happened.
      */
     private boolean needsLossCheck(EventContext event) {
         return event.cluster().view().topology().gains(self, partition)
@@ -255,14 +256,16 @@ final class PartitionTransfer {
         boolean nothingNew = page.entries().isEmpty() && !page.complete();
         fences(event).observe(partition, page.fence(), page.purgedFence());
         if (page.purgedFence().isNewerThan(fences(event).promisedFence(partition))) {
-            // This node has missed a purge. It is about to quarantine its data, with anything that it merges now.
+            // The source has carried out a purge that this node never promised. This node may be about to quarantine
+            // its copy, which would take this page with it. So ask again once that is settled.
             retrySoon(event);
             return false;
         }
         // The page of an incomplete source counts only if all owners are read.
         boolean usable = page.status() == ReplicaStatus.OK
                 || (sources.acceptsIncomplete() && page.status() == ReplicaStatus.INCOMPLETE);
-        // Such a source has missed a purge, and may hold deleted values. The next request tells it so.
+        // A page below this node's purged fence comes from a source that has missed a purge, and could bring deleted
+        // values back. Refuse it. The next request tells the source of that purge.
         boolean outdated = usable && page.fence().isOlderThan(fences(event).purgedFence(partition));
         if (!usable || nothingNew || outdated) {
             backOff(event);
@@ -345,7 +348,8 @@ final class PartitionTransfer {
             return;
         }
         if (writeFailed || (skipsLeaves && transferStore.hasFailedWrites())) {
-            // Request the same page again. This writes once more what is visible here but not durable.
+            // The disk has refused a write, so some states are visible here but not durable, and skipped leaves may
+            // have matched only because of them. Request the same page again, which writes them once more.
             writeFailed = false;
             missing = List.of();
             backOff(event);
@@ -380,8 +384,9 @@ final class PartitionTransfer {
     }
 
     /**
-     * Whether this node must also copy from the other old owners. It may have voted on a write to a strong key before
-     * it lost its data, and only the proposer is sure to have that write too.
+     * Whether this node must also copy from the other old owners. Its copy was incomplete, so it may have voted for a
+     * write to a strong key and then lost that vote. Only the proposer is sure to have that write too, and the proposer
+     * need not be among the sources.
      */
     private boolean mayHaveLostVotes(EventContext event) {
         return loss != IncompletePartitions.NONE

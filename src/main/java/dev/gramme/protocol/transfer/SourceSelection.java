@@ -43,7 +43,8 @@ final class SourceSelection {
      * @param otherOwners the owners that together replace the only source if it can't read its store; empty if there
      *     are none
      * @param remainingOwners all owners that can be asked
-     * @param isOwnerEvicted whether a further owner may hold what an incomplete source lacks. The transfer then waits
+     * @param isOwnerEvicted whether the change evicts an owner of the partition. That owner can't be asked but may hold
+     *     what a source lacks, so a source that refuses is waited for and never replaced
      */
     SourceSelection(
             List<NodeId> sources, List<NodeId> otherOwners, List<NodeId> remainingOwners, boolean isOwnerEvicted) {
@@ -98,9 +99,9 @@ final class SourceSelection {
     }
 
     /**
-     * Returns the nodes to read instead; empty if there are none. An incomplete source (INCOMPLETE) is replaced by all
-     * remaining owners, and any other by the other owners. If a replacement can't read its store, the first sources are
-     * tried again.
+     * Returns the nodes to read instead; empty if there are none. An incomplete source is replaced by all remaining
+     * owners, and any other by the other owners. If a replacement can't read its store, the first sources are tried
+     * again.
      */
     private List<NodeId> replacementAfter(ReplicaStatus reason) {
         // By identity, because a replacement may name the same nodes.

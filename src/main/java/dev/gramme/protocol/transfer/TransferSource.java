@@ -141,7 +141,8 @@ public final class TransferSource {
 
     private void read(NodeId from, Message.TransferRequest request, BackgroundBudget budget, EventContext event) {
         int partition = request.partition();
-        // Taken before the read: a page must not claim to be newer than a purge that happens while it is read.
+        // A purge may happen while the page is read. With that purge's fence, the receiver would accept states from
+        // before it, so take the fence first.
         PurgeFence fence = event.cluster().purgeFences().fence(partition);
         boolean wasIncomplete = isIncomplete(partition, event);
         int maxBytes = budget.sliceBytes(MAX_PAGE_BYTES);

@@ -2,10 +2,18 @@
  * Moves partitions when the ring changes: new owners copy them, and former owners drop them (DeCandia et al. 2007, 4.9
  * and 6.2).
  *
+ * <p><b>Example.</b> n1, n2 and n3 own a partition, and a ring change gives n1's place to n4.
+ *
+ * <ol>
+ *   <li>All members prepare for the change. From then on, new writes go to n4 too.
+ *   <li>n4 asks n1 for the first page, merges it, and asks for the next one when the first is durable.
+ *   <li>After the last page, n4 reports the partition as received.
+ *   <li>When the new ring has settled, n1 drops its copy.
+ * </ol>
+ *
  * <p><b>Copying.</b> {@link IncomingTransfers} copies the partitions that this node gains, a page at a time, in key
  * order. Each partition comes from the owner whose place this node takes
- * ({@link dev.gramme.model.ring.Topology#sources}), or from all remaining owners if that one is permanently gone. The
- * next page is requested when the last one is durable.
+ * ({@link dev.gramme.model.ring.Topology#sources}), or from all remaining owners if that one is permanently gone.
  *
  * <p><b>Fewer owners.</b> If a set of owners {@linkplain dev.gramme.model.ring.Topology#regroups shrinks}, some places
  * have no successor. So every owner of the new set copies from all remaining old owners, also one that stays. It keeps
