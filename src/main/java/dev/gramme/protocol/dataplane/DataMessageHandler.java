@@ -155,7 +155,8 @@ final class DataMessageHandler {
                 }
             }
             case Message.ReplicaPut put -> {
-                // Index entries are never hinted by coordinators, so one that names its owner is from a former member.
+                // The put delivers a hint. Coordinators never hint index entries, so a hinted entry comes late from a
+                // former member and may be out of date. The trigger then requests an index check.
                 if (peerRequests.answerPut(from, put, context) && put.hintFor() != null) {
                     indexCheckTrigger.hintReceived(put.key(), context);
                 }
@@ -168,8 +169,8 @@ final class DataMessageHandler {
 
     /** Hands a reply to the part of this plane that has sent the request. */
     private void replied(NodeId from, Message.KeyReply reply, EventContext context) {
-        // The request was refused as older than a purge of tombstones. The refusal brings the newer fences, the numbers
-        // that order such purges, and this node must learn them before it retries.
+        // The request was refused as older than a purge of tombstones. The refusal brings the newer fences, which this
+        // node must learn before it retries.
         if (reply instanceof Message.Outdated outdated) {
             context.cluster().purgeFences().observe(outdated.partition(), outdated.fence(), outdated.purgedFence());
         }
@@ -191,7 +192,7 @@ final class DataMessageHandler {
             case IndexRequest request -> undeliverable(to, request.id(), context);
             case ShardMessage about -> throw misrouted(about);
             case Message.KeyReply reply -> {
-                // The receiver notices by its own deadline.
+                // A reply was lost. The node that waits for it will time out.
             }
             case Message.Control control -> throw misrouted(control);
             case Message.Fragment fragment -> throw misrouted(fragment);

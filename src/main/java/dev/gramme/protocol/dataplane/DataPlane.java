@@ -174,7 +174,7 @@ public final class DataPlane {
         foreground.eventBegins(arrived, nextTick.dueNanos(now.nanos()), now.nanos());
         PlaneEffects out = eventBegins(event, now);
         EventContext context = new EventContext(clusterState, now, out);
-        // Decided before the dispatch, in which a joined write that has ended is forgotten.
+        // The dispatch forgets a joined write that has ended, so this must be decided first.
         boolean isBundle = isBundle(event);
         boolean isReady = arrived instanceof DataEvent.Resumed resumed
                 ? parts.parked.resume(resumed.id(), context)
@@ -264,9 +264,12 @@ public final class DataPlane {
     }
 
     /**
-     * Whether the event has a page of a partition that this node gains or rebuilds. An owner that stays also gets
-     * transfers, but these bring only the writes that it has missed. Likewise, a further source brings only those that
-     * the first has missed, which matters if most owners depart without them.
+     * Whether the event has a page of a partition that this node gains or rebuilds. Such states are not new writes, so
+     * they cause no notices for a stream of keys.
+     *
+     * <p>Two kinds of page do cause notices. A transfer to an owner that stays brings only writes that it has missed.
+     * And a further source brings only writes that the first source has missed. If a majority of the owners is leaving,
+     * the stream may have read the key from owners that lack such a write, and needs another notice.
      */
     private boolean bringsPartition(DataEvent event) {
         if (!(event instanceof DataEvent.Received(NodeId from, Message.StatesPage page))
@@ -308,6 +311,7 @@ public final class DataPlane {
         parts.loads.written(record);
         parts.sortedViews.written(record, context.now().wallMillis());
         parts.snapshot.beforeWrite(record);
+        // Replacing expired values by stubs changes nothing that indexes or streams see, so it needs no outbox entry.
         if (parts.expiredValues.storesStubs(write.writeId())) {
             return write;
         }

@@ -40,13 +40,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Besides delegating, this class decides which states are old enough to be purged: those that hold only tombstones
  * or expired values, and take part in no undecided write of a strong key or transaction.
- *
- * <p>Fences and ballots both contain a time.
  */
 final class LocalPurgeStore implements PurgeStore {
     /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */
     private static final int MIN_ENTRY_BYTES = 128;
-    /** A search advances with each tick, which is too often to retry a write on a failing disk, and to log that. */
+    /** The pause after a failure to mark a partition incomplete. Otherwise each tick would retry and log it. */
     private static final int MARK_RETRY_MILLIS = 1_000;
 
     private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());
@@ -113,7 +111,7 @@ final class LocalPurgeStore implements PurgeStore {
 
     @Override
     public boolean isIncomplete(int partition) {
-        // A purge in a lost partition would make its backups too old to restore.
+        // A lost partition counts too. It may need a backup, and a purge would make its backups too old to restore.
         return incompletePartitions.statusOf(partition) != ReplicaStatus.OK;
     }
 
@@ -246,13 +244,17 @@ final class LocalPurgeStore implements PurgeStore {
                 return false;
             }
         }
-        // A proposal that is in progress may replace a delete that was never decided.
+        // If a strong key has accepted one ballot and promised a higher one, its tombstone may never have been decided,
+        // and the proposal in progress may still replace it. So the key stays.
         Register register = Register.of(state);
         boolean isDecided = register.isAtRest() || register.accepted().equals(Ballot.NONE);
         return !state.siblings().isEmpty() && isDecided && register.lock() == null && promisedMillis(state) <= millis;
     }
 
-    /** Unlike {@link Content#isExpired}, this also goes by the time for a stub, which must recognise retries. */
+    /**
+     * Unlike {@link Content#isExpired}, this does not take every stub for expired. A stub recognises retries of its
+     * write, so it must stay until its expiry is old enough.
+     */
     private static boolean hadExpired(Content content, long millis) {
         return content.expiresMillis() != 0 && content.expiresMillis() <= millis;
     }
@@ -294,7 +296,8 @@ final class LocalPurgeStore implements PurgeStore {
     @Override
     public boolean findOwnVersions(int partition, EventContext event) {
         boolean isFound = quarantine.findMinted(partition, event);
-        // Reads must not rely on the outdated data meanwhile.
+        // The search takes several ticks, and the partition may hold deleted values until its quarantine. Mark it
+        // incomplete now, so that reads do not rely on it meanwhile.
         boolean needsMark = !isFound && !incompletePartitions.isIncomplete(partition);
         if (needsMark && event.nanos() >= nextMarkNanos && !prepareQuarantine(partition)) {
             nextMarkNanos = event.nanosIn(MARK_RETRY_MILLIS);
@@ -314,7 +317,8 @@ final class LocalPurgeStore implements PurgeStore {
 
     @Override
     public void quarantineFailed(int partition) {
-        // The disk marks the partition as incomplete already. This counts as another loss, and nothing is written.
+        // Marking an incomplete partition again writes nothing to the disk, but counts as another loss. So a rebuild
+        // that began before now can't make it complete.
         if (incompletePartitions.isIncomplete(partition)) {
             incompletePartitions.markIncomplete(partition);
         }

@@ -111,7 +111,7 @@ final class MintedKeySearch {
             if (!minted.isEmpty()) {
                 found.add(entry.key());
                 foundBytes += entry.key().sizeBytes() + StateCodec.sizeHint(minted);
-                // One key too many, by which the planner notices that some are not kept.
+                // Stop at one key more than can be kept, so that the planner notices the overflow and warns.
                 if (found.size() > QuarantinePlanner.MAX_MUTATIONS || (found.size() > 1 && foundBytes > maxBytes)) {
                     isAtEnd = true;
                     return;

@@ -124,7 +124,7 @@ final class NextTick {
         }
     }
 
-    /** False for the steps of requests, and for ticks, whose tasks tell. */
+    /** False for the steps of requests, and for ticks, in which the tasks themselves report whether they worked. */
     private static boolean mayStartBackgroundWork(DataEvent event) {
         if (event instanceof DataEvent.Received received) {
             return !isOfCoordinator(received.message());

@@ -47,7 +47,9 @@ final class StaleCatalogueGuard {
             event.out().send(from, RingAccess.refusal(request, DELETED));
             return false;
         }
-        // Older versions number their requests differently, and never miss this change.
+        // The bucket is strong, so a coordinator that sends a plain request has not heard of that. Senders with an
+        // older version are exempt: their ids don't show the origin in the same way, and a bucket never becomes strong
+        // without them.
         if (cluster.hasStrongBuckets()
                 && cluster.policy(request.key()) == ConflictPolicy.STRONG
                 && cluster.view().understands(from, Formats.STRAY_WRITES)
@@ -78,8 +80,9 @@ final class StaleCatalogueGuard {
     }
 
     /**
-     * If so, the sender is told at once. Otherwise it would go on serving an always-writable table alone until the next
-     * gossip. It also gets the table's successor, so that its client's retry finds that.
+     * Whether a coordinator takes a deleted table for a live one. If so, this sends it the news at once, or it would go
+     * on serving an always-writable table alone until the next gossip. It also gets the table's successor, so that its
+     * client's retry finds that.
      */
     private static boolean hasMissedDeletion(NodeId from, long id, String bucket, EventContext event) {
         ClusterState cluster = event.cluster();

@@ -68,8 +68,8 @@ public record BackgroundDelete(
             return state == State.CANCELLED;
         }
         if (began.wallMillis() != other.began.wallMillis()) {
-            // A retried request has begun it at two nodes. The client may have written something in between, which the
-            // earlier beginning spares.
+            // A retried request has begun the same delete at two nodes. The client may have written something in
+            // between, which the later beginning would delete, so the earlier one wins.
             return began.wallMillis() < other.began.wallMillis();
         }
         if (isOver() != other.isOver()) {

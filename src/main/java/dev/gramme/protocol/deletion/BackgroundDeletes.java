@@ -86,7 +86,8 @@ public final class BackgroundDeletes {
         BackgroundDelete delete = entry.delete();
         if (delete.isOver()) {
             if (entry.versions().size() > 1) {
-                // Somebody saved the running delete at the moment at which it ended.
+                // One node has saved its progress while another ended the delete, so the delete has several records.
+                // Replace them with the final one.
                 records.write(delete.savedBy(self), List.of(entry), (outcome, at) -> {});
             }
         } else if (!runs.containsKey(delete.id())) {
@@ -95,7 +96,8 @@ public final class BackgroundDeletes {
                 before = new Watched(delete.revision(), now.nanos());
                 watched.put(delete.id(), before);
             }
-            // The record names this node, but no run exists, so the node has restarted.
+            // If the record names this node although it has no run, the node has restarted, and resumes the delete at
+            // once. The delete of another node is taken over only when its record has stopped changing.
             boolean isOwn = delete.node().equals(self);
             if (isOwn || now.nanos() - before.sinceNanos() >= settings.takeOverMillis() * 1_000_000L) {
                 run(delete, now);
@@ -107,7 +109,8 @@ public final class BackgroundDeletes {
         watched.remove(delete.id());
         DeleteRun before = runs.get(delete.id());
         if (before != null && !before.isStopped()) {
-            // This node has found its own record before it knew that it was written.
+            // The periodic check has found this node's first record, and started a run, before the write of that record
+            // was acknowledged. Don't start a second run.
             return;
         }
         DeleteRun run = new DeleteRun(self, partitions, settings, client, records, budget, delete);
@@ -203,8 +206,6 @@ public final class BackgroundDeletes {
     }
 
     private void begin(String id, KeyRange range, int r, List<DeleteJobs.Entry> replaced, Consumer<DeleteAnswer> then) {
-        // The beginning of the delete is defined by the time and by each member's last dot, the id of its latest write.
-        // Only versions from before it are deleted.
         client.list(new ListCommand.Dots(0), (outcome, now) -> {
             switch (outcome) {
                 case ListOutcome.Dots dots

@@ -71,7 +71,8 @@ final class DeleteJobs {
     private void read(Key key, BiConsumer<SortedMap<String, Entry>, Now> then, Consumer<GetOutcome.Failed> otherwise) {
         client.get(new GetCommand(key, options), (outcome, now) -> {
             switch (outcome) {
-                // Without the owners' records, a repeated request would begin anew, and delete later writes too.
+                // The key's owners have not confirmed the read, so records may be missing. A repeated request would
+                // then begin its delete anew, and remove later writes too. So fail instead.
                 case GetOutcome.Read read
                 when !read.isConfirmed() ->
                     otherwise.accept(new GetOutcome.Failed(
@@ -91,7 +92,7 @@ final class DeleteJobs {
                         DeleteJobCodec.decode(version.content().value());
                 entries.merge(delete.id(), new Entry(delete, List.of(version)), Entry::with);
             } catch (MalformedException | IllegalArgumentException foreign) {
-                // A newer version wrote it, or a client. It stays.
+                // This sibling can't be decoded, so a newer version or a client wrote it. Skip it, and leave it stored.
                 continue;
             }
         }

@@ -146,7 +146,8 @@ final class DeleteRun {
     /** Returns the delete of all versions from before the beginning; null if the key has no value of that time. */
     private @Nullable PutCommand deleteOf(FullName name, GetOutcome.Read found, Now now) {
         VersionSet versions = found.versions();
-        // A deleted table has no later writes to spare, although a wrong clock can make some look later.
+        // A delete that empties a deleted table removes every version. Such a table has no later writes to spare, but a
+        // wrong clock can make an earlier write look like one.
         List<Version> earlier = TableBuckets.isIdOfEmptying(delete.id())
                 ? versions.siblings()
                 : versions.siblings().stream().filter(delete.began()::isAfter).toList();
@@ -244,7 +245,8 @@ final class DeleteRun {
                 delete.id(),
                 (over, at) -> {
                     if (over != null) {
-                        // The other records of it are older, or forgotten. If this write fails, a later run repeats it.
+                        // The delete has ended elsewhere, but the list of records no longer shows that, or not yet.
+                        // Stop, and put the final record into the list. If this write fails, a later run repeats it.
                         delete = over.savedBy(self);
                         stop();
                         records.write(delete, known, (outcome, later) -> {});

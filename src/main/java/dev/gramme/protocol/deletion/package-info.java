@@ -8,7 +8,11 @@
  * however long it takes. No clock can tell the two apart to the millisecond, but
  * {@linkplain dev.gramme.model.version.Dot dots} can: each node numbers its writes. So a delete begins by asking all
  * members for their last dots ({@link Moment}). Then a strict listing finds the keys, and each gets a tombstone whose
- * context covers exactly the earlier versions. A key that has earlier and later siblings keeps the later ones.
+ * context covers exactly the earlier versions.
+ *
+ * <p>For example, n1 begins to delete a bucket, and n2 reports 40 as its actor's last counter. When the listing reaches
+ * the key {@code cart}, it finds two siblings that n2 has written, with the counters 17 and 45. The tombstone covers
+ * only the first, so the second survives.
  *
  * <p>Two cases depend on clocks:
  *

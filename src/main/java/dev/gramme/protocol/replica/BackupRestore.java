@@ -40,7 +40,8 @@ public final class BackupRestore {
 
     /** Whether this node joins the ring and does not know yet how old the data that it accepts may be. */
     public boolean isWaitingForFences(List<Message.KeyState> keyStates, ClusterState clusterState) {
-        // Such a node has HIGHEST as its minimum, the only one that refuses even this fence.
+        // A joining node doesn't know past purges yet, so it refuses all data. Detect that by offering the
+        // second-highest fence, which every other node accepts.
         return firstOutdatedPartition(keyStates, PurgeFence.of(PurgeFence.HIGHEST.value() - 1), clusterState) >= 0;
     }
 

@@ -47,7 +47,9 @@ final class DocumentWriter {
     VersionWriter.NewState change(
             List<PutCommand> commands, BucketProperties bucket, VersionSet before, boolean owned, EventContext event) {
         if (bucket.policy() != ConflictPolicy.MERGE) {
-            // The node that the client asked knows the bucket's policy. This one may not, if it has just lost its disk.
+            // The node that the client asked has forwarded a change of a document, but this node does not know the
+            // bucket's policy yet, for example because it has just lost its disk. Refuse, so that the request is
+            // retried.
             throw new RefusedChangeException(
                     Failure.UNAVAILABLE, "this node has not heard yet that the bucket merges documents: try again");
         }
@@ -70,6 +72,8 @@ final class DocumentWriter {
         if (!fresh.isEmpty()) {
             return changed(commands, fresh, document, before, owned, event);
         }
+        // All commands are reminders of changes that the document no longer knows. A reminder never makes a version,
+        // and there is no earlier attempt to answer with.
         if (earlier == null) {
             throw new RefusedChangeException(Failure.LATE_ATTEMPT, "the document has forgotten this change");
         }
@@ -105,7 +109,8 @@ final class DocumentWriter {
                 .put(replaced, version);
         VersionSet after = rememberingResent(written, commands, changed, event);
         decoded.add(version, changed);
-        // The counters just before a shared version's dot belong to the changes of other clients.
+        // If several clients' changes share this version, the counters just before its dot belong to the others. The
+        // returned context must not cover those, so it adds only the one dot.
         CausalContext context = fresh.size() == 1 ? document.writerContext(seen, dot) : seen.withDot(dot);
         return new VersionWriter.NewState(after, dot, time, context, content.expiresMillis());
     }
@@ -125,8 +130,10 @@ final class DocumentWriter {
     }
 
     /**
-     * Returns the time up to which a change removes expired content. An unconfirmed clock removes only what the client
-     * is replacing anyway. A partial change can't just keep the content, because it would expire along with it.
+     * Returns the time up to which a change removes expired content. If this node's clock is unconfirmed and says that
+     * content has expired, the clock may be wrong. A change of the whole document goes ahead, because it replaces that
+     * content anyway. A partial change is refused: it can neither remove content that may be live, nor keep it, because
+     * the change would then expire along with it.
      */
     private static long expiredUpTo(VersionSet before, PutCommand first, Now now) {
         if (now.isConfirmed() || before.expired(now.wallMillis()).equals(before.expired(now.confirmedMillis()))) {
@@ -156,7 +163,7 @@ final class DocumentWriter {
                     .map(command ->
                             new DocumentState.Asked(minter.mint(command, before, owned, event.out()), command.action()))
                     .toList();
-            // Another loop of this node may have renewed the actor meanwhile.
+            // Another loop of this node may have renewed the actor between two dots. Then mint them all again.
         } while (minted.getFirst().dot().actor() != minted.getLast().dot().actor());
         return minted;
     }

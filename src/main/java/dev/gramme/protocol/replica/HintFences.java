@@ -16,8 +16,8 @@ import java.util.function.BiPredicate;
  */
 final class HintFences {
     /**
-     * Up to this size, no entries are checked. An entry is made just before its hint is stored, so a check must not
-     * follow at once.
+     * Up to this size, no entries are checked. An entry is made just before its hint is stored, so an immediate check
+     * would find no hint and remove the entry.
      */
     static final int UNCHECKED_ENTRIES = 1_024;
 

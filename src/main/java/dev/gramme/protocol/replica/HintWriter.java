@@ -128,7 +128,7 @@ final class HintWriter {
      */
     void recordFence(int partition, Key key, PurgeFence fence, PurgeFences purgeFences) {
         if (purgeFences.promisedFence(partition).isNone()) {
-            // This node knows of no purge.
+            // This node has promised no fence for the partition. The hint stays unrecorded, and so counts as old.
             return;
         }
         boolean first = stateView.hinted(partition, key).isEmpty();

@@ -197,7 +197,10 @@ final class ListResponder {
         }
     }
 
-    /** Any node tells its dots. A page needs an owner: in the ring that a strict request names, else (0) in any. */
+    /**
+     * Any node may report its dots, but only an owner may list a page. For a strict request, it must be an owner in the
+     * ring that the request names. Other requests name ring 0, and either ring will do.
+     */
     private boolean mayAnswer(ListRequest request, ClusterState clusterState) {
         if (request instanceof ListRequest.Dots) {
             return true;
@@ -229,7 +232,10 @@ final class ListResponder {
         formerMembers.left(from, last.last(), now.nanos());
     }
 
-    /** Unlike its keys, the buckets of a lost partition are listed, so that operators see what is left. */
+    /**
+     * The status of a listing of buckets. Unlike a listing of keys, it is OK for a lost partition, so that operators
+     * can see what is left.
+     */
     private ReplicaStatus statusOfSizes(int partition) {
         return incompletePartitions.isIncomplete(partition) ? ReplicaStatus.INCOMPLETE : ReplicaStatus.OK;
     }

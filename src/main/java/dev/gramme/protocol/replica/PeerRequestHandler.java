@@ -60,7 +60,8 @@ public final class PeerRequestHandler {
             out.send(from, refusal(message.id(), ReplicaStatus.STORAGE_BROKEN));
             return;
         }
-        // The answer of an incomplete owner does not count for a quorum anyway, but its data is useful.
+        // A strict read names a ring for which this node may not answer, so its answer must not count for the quorum.
+        // Refuse it, unless this copy is incomplete: that answer does not count anyway, and its data is still useful.
         if (message.ring() != 0
                 && !readResult.incomplete()
                 && !clusterState.view().topology().mayAnswerFor(self, partition, message.ring())) {
@@ -130,7 +131,8 @@ public final class PeerRequestHandler {
         Effects out = event.out();
         int partition = clusterState.partitionOf(message.key());
         NodeId hintFor = message.hintFor();
-        // A coordinator with an older ring could acknowledge a write that readers with the current ring miss.
+        // The coordinator counts acknowledgements by a ring that has since been replaced. It could report a write as
+        // stored that readers with the current ring would miss, so refuse.
         boolean isOfOlderRing = message.ring() != 0
                 && message.ring() < clusterState.view().topology().settled().version();
         boolean isAskedAsOwner = hintFor == null || hintFor.equals(self);

@@ -48,7 +48,7 @@ public final class PendingStateView {
     private final ArrayDeque<Location> hintedThisEvent = new ArrayDeque<>();
 
     /**
-     * Places that show a state which could not be written, with the id of the failed write. If there are too many,
+     * Locations that show a state which could not be written, with the id of the failed write. If there are too many,
      * no location is trusted.
      */
     private final Map<Location, WriteId> failedWrites = new HashMap<>();
@@ -184,8 +184,8 @@ public final class PendingStateView {
 
     private void persisted(WriteId writeId) {
         for (Location location : finish(writeId)) {
-            // A write that a full queue refused can fail before an earlier one is durable. Only a later write makes up
-            // for the failure.
+            // A full queue refuses a write at once, so that write can fail before an earlier one becomes durable. The
+            // earlier one does not contain its state, so only a later write clears the failure.
             WriteId failed = failedWrites.get(location);
             if (failed != null && failed.isBefore(writeId)) {
                 failedWrites.remove(location);

@@ -153,6 +153,7 @@ public final class Replica implements LocalReplica {
         if (!takesDeletes()) {
             return false;
         }
+        // The disk is full. A background delete is how it gets room again, and can't run without its job record.
         if (key.bucket().equals(BackgroundDelete.JOBS_BUCKET)) {
             return true;
         }
@@ -183,7 +184,8 @@ public final class Replica implements LocalReplica {
             }
             VersionSet owned = stateView.owned(partition, key);
             VersionSet state = isHinted ? owned.mergeAndRemember(hinted) : owned;
-            // Check this after the read: a loss that affected it is marked by now.
+            // Check the status after the read, because a loss that affected the read is marked by now. In a lost
+            // partition, only a key without a state is in doubt, so one that has survived is answered as usual.
             boolean hasSurvived = !state.isEmpty() && incompletePartitions.isLost(partition);
             return new ReadResult(
                     state, isHinted, hasSurvived ? ReplicaStatus.OK : incompletePartitions.statusOf(partition), fence);
@@ -378,7 +380,7 @@ public final class Replica implements LocalReplica {
                 merge(partition, key, state, /* delta= */ null, /* hintFor= */ null, event);
             }
         } catch (StoreBrokenException e) {
-            // The state was readable a moment ago.
+            // The store has failed since the read. It reports that itself, and the repair can be skipped.
             return;
         }
     }
@@ -393,7 +395,8 @@ public final class Replica implements LocalReplica {
             int partition, Key key, NodeId owner, VersionSet state, PurgeFence fence, EventContext event) {
         PurgeFences purgeFences = event.cluster().purgeFences();
         if (fence.isOlderThan(purgeFences.minimumHintFence(partition))) {
-            // This node has lost its disk since and made a new promise, which no older write may break.
+            // Since the write began, this node has raised its minimum fence, for example after learning that it missed
+            // a purge. It has promised to keep no older hint, so it stores none.
             event.out().count(MetricEvent.OUTDATED_REFUSED);
             return null;
         }

@@ -176,13 +176,13 @@ public interface ReplicaStore {
     boolean holds(int partition);
 
     /**
-     * The fence of the last visible {@link dev.gramme.protocol.core.Mutation.Purge} of {@code partition}; 0 if there is
-     * none, or none since the partition was dropped. Never waits for the disk.
+     * The fence of the last visible {@link dev.gramme.protocol.core.Mutation.Purge} of {@code partition}; NONE if there
+     * is none, or none since the partition was dropped. Never waits for the disk.
      */
     PurgeFence purgedFence(int partition);
 
     /**
-     * The highest fence of a visible {@link dev.gramme.protocol.core.Mutation.PromiseFence}; 0 if there is none. It
+     * The highest fence of a visible {@link dev.gramme.protocol.core.Mutation.PromiseFence}; NONE if there is none. It
      * stays when the partition is dropped. Never waits for the disk.
      */
     PurgeFence promisedFence(int partition);

@@ -51,7 +51,8 @@ final class SortedView {
             FullName position = value == null
                     ? null
                     : ItemPositions.ofStored(name, value.content().value(), order.attribute());
-            // Tombstones and expired items must not count: a new view does not read them, and a purge tells no view.
+            // Owners compare their views by digest, so it must not depend on a view's age. A new view does not read
+            // tombstones and expired items, and an old one is not told when they are purged. So they don't count.
             boolean counts =
                     state.values().stream().anyMatch(each -> each.content().expiresMillis() == 0);
             long digest = counts ? digestOf(state) : 0;
@@ -126,7 +127,7 @@ final class SortedView {
     private void shrink() {
         if (isWhole && rowBytes > maxBytes) {
             isWhole = false;
-            // These were kept only for the digest.
+            // Rows without a position were kept only for the digest, which a window does not have.
             bySort.values().stream()
                     .filter(row -> row.position == null)
                     .toList()

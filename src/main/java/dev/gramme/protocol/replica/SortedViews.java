@@ -116,7 +116,9 @@ public final class SortedViews {
             isFilling = false;
             if (!isReading) {
                 writtenDuringRead.clear();
-                // Views that push each other out of memory would otherwise be read again and again.
+                // The view may have been dropped before it was filled, for example because its read failed or other
+                // views needed the memory. If its waiters started over, views could evict each other forever, so they
+                // are refused.
                 boolean isDropped = !byUse.contains(this);
                 release(
                         isDropped

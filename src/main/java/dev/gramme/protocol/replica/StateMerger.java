@@ -45,7 +45,8 @@ final class StateMerger {
             dots.renewActor();
             out.count(MetricEvent.ACTOR_RENEWED);
         }
-        // The dot of an index entry is only its time, so two owners of an item may give it different projections.
+        // Two copies of one version differ, which normally means that one was altered. Index entries of tables are
+        // exempt: their dot is only their time, so two owners of an item may give one dot different projections.
         if (owned.contradicts(state) && (isStrong || !TableBuckets.isOfIndex(key.bucket()))) {
             out.count(MetricEvent.VERSION_ALTERED);
             out.versionAltered(key);

@@ -77,7 +77,10 @@ final class SteadyPage {
         }
     }
 
-    /** The conditions of an acceptor. In a partition that is moving, the majority of one ring decides nothing. */
+    /**
+     * Whether this owner could vote on the partition's strong keys, by the same conditions as an acceptor. It also says
+     * no while a ring change moves the partition, because a majority of one ring then decides nothing.
+     */
     private boolean mayVote(ClusterState cluster) {
         return cluster.view().topology().epoch() == topology.epoch()
                 && topology.quorums(partition).size() == 1

@@ -94,7 +94,9 @@ public final class StrayWrites {
     }
 
     private static boolean isOverruledDelete(Version stray, Mutation.SetState result, ClusterState cluster) {
-        // Earlier deletes have emptied the bucket, and a placeholder for a promise has no time.
+        // A plain tombstone has lost against an agreed value. It is a stray delete only if it was written after the
+        // bucket became strong. That excludes the deletes that emptied the bucket beforehand, and the placeholder that
+        // carries a promise for an unwritten key, whose time is 0.
         return !result.state().values().isEmpty()
                 && stray.time() > cluster.bucket(result.key().bucket()).timeOf(BucketProperty.POLICY);
     }
@@ -111,7 +113,8 @@ public final class StrayWrites {
                 copies.add(new Mutation.SetHint(partition, key, owner, copy));
             }
         }
-        // A ring change may end with either ring, and the owners of the other one then drop the partition.
+        // This node is the only owner in one of the rings. If a ring change ends with that ring, the owners of the
+        // other one drop the partition, and the copy with it. So this node stores the copy too.
         if (topology.quorums(partition).contains(List.of(self))) {
             copies.add(new Mutation.SetState(partition, key, copy));
         }

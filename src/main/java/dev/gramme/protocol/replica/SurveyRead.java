@@ -76,7 +76,7 @@ final class SurveyRead {
     }
 
     private void startBatch(EventContext event) {
-        // The sizes of buckets take many reads in each partition.
+        // Estimating the sizes of buckets takes many reads, so such a batch has only one partition.
         int size = request.first() instanceof ListRequest.Buckets ? 1 : PARTITIONS_PER_BATCH;
         List<Integer> batch = new ArrayList<>();
         while (batch.size() < size && !unread.isEmpty()) {
@@ -134,7 +134,7 @@ final class SurveyRead {
         return found;
     }
 
-    /** Such a page has taken as much work as one read may. */
+    /** Whether the page was cut short without finding a key. It has then used up the work allowed for one read. */
     private static boolean endsAmongDeletedKeys(ListReply.Page page) {
         return page instanceof ListReply.Keys keys
                 && keys.page().keys().isEmpty()

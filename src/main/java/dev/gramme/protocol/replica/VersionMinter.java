@@ -93,6 +93,8 @@ final class VersionMinter {
         long requestTime = command.requestTime();
         clock.observe(requestTime, now.wallMillis());
         if (command.options().attempt() instanceof AttemptTimes attempt) {
+            // The client may have sent several attempts of this write, and others may have written in between. So it
+            // outranks only the stored versions that can't have come after it.
             long earlierTime = attempt.latestEarlierTime(before, event.cluster().retryWindow());
             return Math.max(requestTime, 1 + Math.max(command.seenTime(), earlierTime));
         }

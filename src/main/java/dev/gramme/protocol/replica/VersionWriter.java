@@ -75,6 +75,8 @@ final class VersionWriter {
      */
     WriteResult put(PutCommand command, WriteTarget target, PurgeFence fence, EventContext event) {
         boolean isMerged = event.cluster().policy(command.key()) == ConflictPolicy.MERGE;
+        // A reminder only says that another coordinator was sent this put too, and must never make a version. If the
+        // key no longer knows the first copy, the put below would write it again, so refuse.
         if (command.options().copy() == RequestOptions.Copy.REMINDER
                 && !isMerged
                 && retried(command, held(target)) == null) {
@@ -146,6 +148,8 @@ final class VersionWriter {
         VersionSet before = first.mode() instanceof WriteMode.AfterRead found && !found.isOutline()
                 ? heldWith(found.state(), target, event)
                 : held(target);
+        // The sender has left out the document that it read, expecting this node to have it. But this node lacks some
+        // of it, and would apply the change to an older document.
         if (first.mode() instanceof WriteMode.AfterRead found && found.isOutline() && !found.isKnownTo(before)) {
             return new WriteResult.Refused(
                     Failure.UNAVAILABLE, "this node lacks the document that was read: try again");

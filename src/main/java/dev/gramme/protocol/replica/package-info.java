@@ -2,10 +2,16 @@
  * Stores one node's copies of keys: merges the states that other nodes send, answers reads, and creates new versions
  * (DeCandia et al. 2007, 4.3 to 4.5; Almeida et al. 2014).
  *
- * <p><b>Merging.</b> Replicas send each other whole states and merge them ({@link
- * dev.gramme.model.version.VersionSet#merge}). They never send only the difference: its context would cover siblings
- * that it does not contain, and the receiver would delete them. A delete is a version like any other, with a tombstone
- * as its content.
+ * <p><b>Example.</b> n1, n2 and n3 own the key {@code cart}. n1 coordinates a put of "milk": it mints the dot (n1, 5),
+ * stores the version, and sends the key's state to the others. n2 already holds "eggs" with the dot (n2, 3), which that
+ * state's context does not cover, so its merge keeps both as siblings. n2 acknowledges when the result is durable. n3
+ * is down, so n4 stores the state as a hint for it.
+ *
+ * <p><b>Merging.</b> Replicas send each other whole states and merge them
+ * ({@link dev.gramme.model.version.VersionSet#merge}). They never merge a partial state: its context would cover
+ * siblings that it does not contain, and the receiver would delete them. A large document may travel as a delta, but
+ * the receiver first rebuilds the whole state from it. A delete is a version like any other, with a tombstone as its
+ * content.
  *
  * <p><b>Acknowledgements.</b> A node acknowledges a write when the merged state is durable. If the write changes
  * nothing, but the same state is still on its way to the disk, the node waits for that.

@@ -68,7 +68,7 @@ public final class BackgroundController implements BackgroundAdmission {
     private static final Set<BackgroundWork> OF_FILES =
             EnumSet.of(BackgroundWork.CHECKPOINTS, BackgroundWork.MERGES, BackgroundWork.COPIES, BackgroundWork.SCRUB);
 
-    /** Reads longer ago than this many bytes do not pay for a slice. */
+    /** The limit of {@link #prepaidBytes}, so that old reads can't pay for many later slices. */
     private static final long MAX_PREPAID_BYTES = 4 << 20;
 
     private final boolean isAdaptive;

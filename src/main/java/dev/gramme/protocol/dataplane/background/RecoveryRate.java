@@ -48,7 +48,8 @@ final class RecoveryRate {
         nextByRateNanos = BackgroundController.delayed(hasRun() ? nextByRateNanos : nowNanos, costNanos, nowNanos);
         long payloadNanos = payloadBytes * SECOND_NANOS / minBytesPerSecond;
         long beforeNanos = nextByMinimumNanos.getOrDefault(work, nowNanos);
-        // A slice is charged when it arrives, so the time that it was in flight must not be lost.
+        // A slice is charged only when it arrives. Counting from now would add its time in flight to the pause, and the
+        // rate would fall below the minimum. So count from when it was due, up to a quarter second ago.
         long fromNanos = Math.max(beforeNanos, nowNanos - SECOND_NANOS / 4);
         nextByMinimumNanos.put(
                 work, Math.min(fromNanos + payloadNanos, nowNanos + BackgroundController.MAX_DEBT_NANOS));

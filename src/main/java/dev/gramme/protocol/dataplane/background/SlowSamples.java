@@ -52,7 +52,10 @@ final class SlowSamples {
         addToSeries(sample);
     }
 
-    /** As {@link #learn}, during background work. This may be a spike, so upper bounds can take the rise back. */
+    /**
+     * As {@link #learn}, but during background work. The higher latency may be only a spike, so the earlier estimate is
+     * kept, and returns once a series has no sample that is slow by it.
+     */
     void relearn(long sample) {
         earlierP99 = Double.isFinite(earlierP99) ? earlierP99 : p99;
         learn(sample);

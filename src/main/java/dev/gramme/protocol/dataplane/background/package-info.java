@@ -11,8 +11,12 @@
  *   <li>Each loop and thread with work gets a slice in turn.
  * </ol>
  *
- * <p>The rate never falls to zero, because postponed work piles up. {@code --background-pace=unlimited}
- * switches the controller off.
+ * <p>For example, 99% of n1's reads take at most 8 ms, so a read above 16 ms is slow. n1 begins to send a partition to
+ * n4 at 512 KiB/s, and raises the rate while reads stay fast. At 40 MiB/s, three reads in a hundred are slow, so it
+ * drops to 20 MiB/s and climbs again from there.
+ *
+ * <p>The rate never falls to zero, because postponed work piles up. {@code --background-pace=unlimited} switches the
+ * controller off.
  */
 @NullMarked
 package dev.gramme.protocol.dataplane.background;

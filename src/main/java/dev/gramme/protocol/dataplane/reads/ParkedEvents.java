@@ -115,7 +115,10 @@ public final class ParkedEvents {
         List<Key> keys = EventKeys.ofRequest(event);
         for (int i = 0; i < keys.size(); i++) {
             if (lastOfKey.containsKey(keys.get(i)) || loads.isOnDisk(keys.get(i), cluster)) {
-                // A request that bypasses the disk still follows a parked one for its key, with the next tick.
+                // If the disk is stalled and other owners can serve the request, it skips the disk. It only queues
+                // behind a parked request for its key, at most until the next tick. Any other request is held back,
+                // except a message for which there are no bytes left: the loop then reads its key itself. On a hung
+                // disk that would stop the loop, so such a message is held back too, and refused.
                 return bypassesDisk(event, keys.get(i), cluster)
                         ? lastOfKey.containsKey(keys.get(i)) && !isFullFor(event)
                         : hasBytesFor(event) || loads.isHung();
@@ -128,7 +131,7 @@ public final class ParkedEvents {
         return loads.isStalled(key, cluster) && EventKeys.mayGoElsewhere(event, cluster);
     }
 
-    /** Hung reads outlive their events, so they count too. */
+    /** On a hung disk, reads stay in flight after their events have timed out, so they count towards the limit too. */
     private boolean isFullFor(DataEvent event) {
         return byId.size() >= MAX_EVENTS || !hasBytesFor(event) || (loads.isHung() && loads.inFlight() >= MAX_EVENTS);
     }
@@ -197,7 +200,8 @@ public final class ParkedEvents {
         messageBytes -= parked.messageBytes;
         parked.orderedKeys.forEach(key -> lastOfKey.remove(key, parked.wait));
         expireIfDue(parked, context);
-        // The node that has forwarded a put may have turned to another coordinator by now, as after a pause.
+        // If a forwarded put has waited here for a second or more, its sender may have written it through another
+        // coordinator since, and the key may have been deleted again. Refuse it, as after a pause of the process.
         boolean isAbandoned = parked.event instanceof DataEvent.Received
                 && context.nanos() - parked.sinceNanos >= StaleRequestGuard.PAUSE_NANOS;
         guard.alsoRefuse(isAbandoned ? StaleRequestGuard.Refused.ALL_WRITES : parked.refused);
@@ -246,7 +250,7 @@ public final class ParkedEvents {
             case DataEvent.Renew renew -> out.putDone(renew.request(), notWritten);
             case DataEvent.PutTogether batch -> batch.puts().forEach(put -> out.putDone(put.request(), notWritten));
             default -> {
-                // To its sender, the message is lost.
+                // A message of another node is dropped without a reply, as if the network had lost it.
             }
         }
     }

@@ -124,7 +124,8 @@ public final class ExpiredValues {
         ClusterView view = event.cluster().view();
         return event.now().isConfirmed()
                 && view.topology().settled().owns(self, partition)
-                // A cluster gets its id only when all members support the format of stubs.
+                // A cluster gets its id only when all members support stubs. So an id proves that support, even for a
+                // member that has been down since this node started.
                 && view.mayUse(Formats.STUBS, view.hasClusterId())
                 && !incompletePartitions.isIncomplete(partition)
                 && store.holds(partition)
@@ -171,7 +172,8 @@ public final class ExpiredValues {
                     isReading = false;
                     last = found.candidates.last();
                     isAtEnd = last == null;
-                    // The time may have been corrected during the read.
+                    // The clock may have been set back during the read. Then these values may not have expired after
+                    // all, so skip the page.
                     if (found.expiredMillis <= event.now().confirmedMillis()) {
                         reclaim(found, event);
                     }
@@ -223,7 +225,8 @@ public final class ExpiredValues {
                     }
                 } else if (entry.state().register() == null && !isNeededByIndex(entry, found.expiredMillis, event)) {
                     VersionSet state = Stub.inPlaceOfExpired(entry.state(), found.expiredMillis);
-                    // The key may have been written, renewed or purged during the read.
+                    // The key may have been written, renewed or purged during the read, which the stub would undo. A
+                    // stub keeps its state's digest, so write it only if the stored digest is still the same.
                     if (state.hasStubs() && store.digest(partition, entry.key()) == StateDigest.of(state)) {
                         stubs.add(new Mutation.SetState(partition, entry.key(), state));
                     }

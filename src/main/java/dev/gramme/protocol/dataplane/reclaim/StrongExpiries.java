@@ -48,7 +48,8 @@ final class StrongExpiries {
             event.out().count(MetricEvent.VALUE_RECLAIMED);
         }
         if (isFailing) {
-            // The other keys have the same owners, and each would wait for its timeout.
+            // A read has failed. The other keys have the same owners, and each would wait for its timeout, so leave
+            // them to the next pass.
             waiting.clear();
         }
         while (!waiting.isEmpty() && reads < MAX_READS && bytesInFlight < MAX_BYTES_IN_FLIGHT) {
