@@ -104,7 +104,8 @@ final class ActorCounters implements DotSource {
                 try {
                     reserveNow();
                 } catch (StoreBrokenException reported) {
-                    // Half a block is left. The next dot tries again.
+                    // The next block could not be reserved, but about half of this one is left. The next dot tries
+                    // again.
                 } finally {
                     reserving.set(false);
                 }
@@ -124,6 +125,7 @@ final class ActorCounters implements DotSource {
         owner = provisional;
     }
 
+    /** Ends the provisional actor, if there is one. The last run's actor resumes, or a new one replaces both. */
     synchronized void settle(ActorFate fate) {
         Counter waiting = suspended;
         if (waiting == null) {
@@ -134,7 +136,8 @@ final class ActorCounters implements DotSource {
             renewActor();
             return;
         }
-        // The block moves along unsaved, for the reason given at renewed().
+        // The last run's actor resumes, perhaps with counters skipped. Its raised limit need not be saved now: after a
+        // crash the node takes new actors anyway, and a clean shutdown saves the counters.
         waiting.reserved += skipped.getAsLong();
         waiting.last.addAndGet(skipped.getAsLong());
         owner = waiting;

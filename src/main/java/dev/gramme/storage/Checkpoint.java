@@ -114,7 +114,9 @@ final class Checkpoint {
         // segment after it.
         writer.prepareSegment();
         try {
-            // A merge must not write a mark in between: that would omit a file whose drop is not fsynced yet.
+            // After begin(), a mark omits the files of dropped partitions, but the drops may not be fsynced until the
+            // roll. If a merge wrote a mark in between, a power failure could undo a drop and still lose its file. The
+            // lock prevents that.
             synchronized (mark) {
                 flusher.begin();
                 nextSegment = log.roll();
@@ -201,7 +203,7 @@ final class Checkpoint {
      * @param nextSegment the segment that the log began for this checkpoint
      */
     private Flushed flushFiles(BitSet chosen, long nextSegment, boolean paced) {
-        // All at once, because a node may lose a hundred partitions together.
+        // A hundred partitions may have been dropped together, so write the mark once for all of them.
         if (!markRemovedFiles(chosen)) {
             return Flushed.FAILED;
         }
@@ -327,6 +329,8 @@ final class Checkpoint {
                 if (confirmation.isConfirmedBy(failure)) {
                     isNew = quarantine(file, quarantine, failure);
                     if (!isNew) {
+                        // The damaged file could not be replaced. Go on with the other files, unless the disk is full
+                        // or broken.
                         return writer.isWritable() ? Flushed.UNAVAILABLE : Flushed.FAILED;
                     }
                 } else if (attempt >= DamageConfirmation.ATTEMPTS) {
@@ -359,10 +363,12 @@ final class Checkpoint {
             }
             writer.setFull();
         } else if (StoreFailure.of(failure) == StoreFailure.UNAVAILABLE || ReadError.in(failure, file) != null) {
-            // No write has failed. The next checkpoint tries again.
+            // The file could not be opened or read. No write has failed, so the node goes on, and the next checkpoint
+            // tries again.
             context.unavailableFiles().report(file, failure);
         } else {
-            // Also after a failed fsync: nobody knows what the file holds now, so nothing may rely on it.
+            // A write or an fsync has failed, so nobody knows what the file holds now. Nothing may rely on it, and the
+            // node stops acknowledging writes.
             writer.breakDown(what + ": " + failure);
         }
         log.wake();

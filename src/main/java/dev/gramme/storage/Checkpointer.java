@@ -105,7 +105,7 @@ public final class Checkpointer implements Runnable {
         pace.stop();
     }
 
-    /** Whether the file {@code checkpoint} exists. */
+    /** Whether this process has written the file {@code checkpoint}. */
     public boolean hasMark() {
         return checkpoint.hasMark();
     }

@@ -149,7 +149,9 @@ final class Compactor {
         try {
             boolean isQuiet = quiet.isQuiet();
             int oldFiles = status().oldFiles();
-            // If one file is old, the others probably are too, and nobody may open them soon.
+            // A file's format and garbage are unknown until it is opened, and clients may not open it soon. So open the
+            // remaining files here if clients are quiet, if space is needed, or if one file has proved old, because
+            // then the others probably are too.
             if ((isQuiet || oldFiles > 0 || space.isFull()) && openUnknown()) {
                 return true;
             }
@@ -198,7 +200,7 @@ final class Compactor {
     private boolean openUnknown() {
         int partition = compaction.firstUnknown(this::isEligible);
         if (partition >= 0) {
-            // Stays set if the query throws.
+            // If the query throws, the partition stays postponed, so that the next search moves on to another file.
             postponed.set(partition);
             stores.partitionFiles().query(partition, file -> true);
             postponed.clear(partition);

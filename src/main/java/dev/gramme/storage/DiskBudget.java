@@ -82,6 +82,8 @@ record DiskBudget(
     /** The size that the ballast should have. */
     long wantedBallast() {
         if (headroom() < 0) {
+            // The reserve is in use, so the ballast must not grow. Beyond a small shortfall, release all of it except
+            // what the next starts need.
             return headroom() < -baseBytes / 8 ? Math.min(ballastBytes, Ballast.START_BYTES) : ballastBytes;
         }
         long wanted = Math.min(baseBytes / 8 + liveBytes + pendingBytes, baseBytes / 2) + extraReserve();

@@ -198,6 +198,8 @@ final class FileWatch {
 
     /** Moves the log past a lost segment. Its mutations are still in memory, so a checkpoint saves them. */
     private void retire(Path segment) throws IOException {
+        // A checkpoint may have dropped the segment since the check, or it may be only prepared and have no frames.
+        // Then nothing needs saving.
         if (!writer.files().contains(segment) || writer.discardIfPrepared(segment)) {
             return;
         }

@@ -73,6 +73,8 @@ final class LogReplay implements LogRecovery.Replay {
             return replay(segment, new Mutation.SetState(partition, logged.key(), state));
         }
         if (!logged.delta().isSupersededBy(held)) {
+            // The key's state is not the delta's base, and does not supersede it either. The write may be lost, but a
+            // later mutation can still make it irrelevant, so decide at the end of the replay.
             unapplied
                     .computeIfAbsent(partition, first -> new HashMap<>())
                     .put(logged.key(), logged.delta().time());
@@ -104,7 +106,7 @@ final class LogReplay implements LogRecovery.Replay {
         try {
             return states.readBase(partition, key);
         } catch (StoreBrokenException alreadyReported) {
-            // From now on, only the intact states of a damaged file are read.
+            // If that read found the file damaged, the next one sees only its intact states.
         }
         try {
             return states.readBase(partition, key);

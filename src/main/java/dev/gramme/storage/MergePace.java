@@ -55,7 +55,7 @@ final class MergePace {
      * Describes the task in progress.
      *
      * @param dueRuns the overlapping runs that are due for a merge in its file, including its own
-     * @param copy null if the task is none
+     * @param copy null unless the task is a copy
      */
     void setTask(int dueRuns, @Nullable RunningCopy copy) {
         isTaskUrgent = dueRuns >= HURRY_RUNS || (copy != null && copy.isCatchingUp());

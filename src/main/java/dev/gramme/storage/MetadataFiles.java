@@ -84,6 +84,8 @@ final class MetadataFiles {
         byte[] copy = load(name + COPY, () -> {});
         byte[] content = original == null ? copy : original;
         if (content != null && !Arrays.equals(original, copy)) {
+            // One of the two files is missing or damaged, or a crash came between their writes. Write it again, so that
+            // the contents survive the loss of the other.
             try {
                 save(original == null ? name : name + COPY, content);
             } catch (UncheckedIOException notNow) {

@@ -272,8 +272,8 @@ public final class NodeStorage implements AutoCloseable {
     }
 
     /**
-     * Returns what {@link #saveBuckets} saved last; null if nothing was saved, or if the file is damaged, which is
-     * reported.
+     * Returns what {@link #saveBuckets} saved last; null if nothing was saved, or if no copy of the file is intact.
+     * Damage is reported.
      *
      * @throws DataDirectoryException if the system refuses access
      */

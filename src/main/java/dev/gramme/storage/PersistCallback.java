@@ -8,7 +8,10 @@ package dev.gramme.storage;
 public interface PersistCallback {
     void persisted(Outcome outcome);
 
-    /** Whether mutations are durable. Readers see them in any case. */
+    /**
+     * Whether mutations are durable. Readers see them in any case, except that a refused drop or quarantine of a
+     * partition is undone: see {@link NodeStorage#persist}.
+     */
     enum Outcome {
         /** They are in the log, and fsynced unless the configured {@link Durability} defers that. */
         DURABLE,

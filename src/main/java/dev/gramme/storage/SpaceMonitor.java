@@ -136,7 +136,8 @@ final class SpaceMonitor {
             return budget;
         }
         if (isEnforced) {
-            // The margin lets a write use up the headroom, so that the node reports that it is full.
+            // An unflushed write counts twice, so the memtables get half the headroom. Without the margin, values would
+            // be refused while a little headroom is left, and the node would not report that it is full.
             maxUnflushedBytes = unflushed + budget.headroom() / 2 + budget.baseBytes() / 16;
             if (isFull != budget.isFull(isFull)) {
                 isFull = !isFull;

@@ -166,7 +166,8 @@ final class StorageEngine {
      * a dropped partition or a checkpoint waits for its answer, because until then the memtables can't be emptied.
      */
     private @Nullable LogPause logPause() {
-        // On a full disk, the memtables may have to wait for the deletes in the queue.
+        // On a full disk, the memtables may not fit until deletes have freed space. Pausing the log would hold back
+        // those very deletes.
         boolean isBacklogged = settings.mustPauseLog(bytesForCheckpoints()) && !space.isFull();
         LogPause pause = isBacklogged ? LogPause.MEMTABLES : compactor.logPause();
         return pause == null || stores.states().flusher().awaitsLog() ? null : pause;
@@ -265,7 +266,8 @@ final class StorageEngine {
         ThreadShutdown.await(scrubThread);
         ThreadShutdown.await(checkpointThread);
         checkpointer.awaitHintCompaction();
-        // Before the last checkpoint: the log must not end with mutations that are older than what a store has.
+        // Drain the log before the last checkpoint. Otherwise queued mutations could reach it afterwards, and the next
+        // start could replay them over newer states in the files.
         log.close();
     }
 

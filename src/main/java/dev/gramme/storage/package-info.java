@@ -13,15 +13,19 @@
  * <li>After a failed fsync, nothing is acknowledged any more.
  * </ul>
  *
- * <p><b>Design.</b> Each mutation goes into memory and into one commit log for the whole node ({@code log}). There is
- * one MVStore file for each partition ({@code partition}) and one for the hints ({@code hint}). From time to time a
- * {@linkplain Checkpointer checkpoint} writes the memtables with the most pending changes to their files, fsyncs them,
- * and deletes the log segments that no file needs any more. Its mark names the valid version of each file, so a commit
- * that is torn by a power failure does no harm. After a crash the node replays the short remainder of the log into
- * memory, and opens partition files only to replay a purge or a {@linkplain LogReplay delta}. After a clean shutdown
- * the log is empty. Write-ahead logging follows Gray and Reuter 1993, chapter 9, and memtables follow Bigtable (Chang
- * et al. 2006, 5.3). Each flush adds a sorted run to its file ({@code run}), and the {@link Compactor} merges these in
- * the background.
+ * <p><b>Design.</b> Each mutation goes into a memtable, as in Bigtable (Chang et al. 2006, 5.3), and into one
+ * write-ahead {@code log} for the whole node (Gray and Reuter 1993, chapter 9). There is one MVStore file for each
+ * {@code partition}, and one for the hints ({@code hint}). From time to time a {@linkplain Checkpointer checkpoint}
+ * flushes the memtables with the most pending changes. Each flush adds a sorted {@code run} to its file, and the
+ * {@link Compactor} merges these in the background. The checkpoint's <em>mark</em> ({@link CheckpointFile}) names the
+ * valid version of each file. After a crash the node replays the short remainder of the log into memory, and opens
+ * partition files only to replay a purge or a {@linkplain LogReplay delta}. After a clean shutdown the log is empty.
+ *
+ * <p><b>Example.</b> n1 puts a key of partition 7 into that partition's memtable, appends it to log segment 12, and
+ * acknowledges it after the fsync. A checkpoint later begins segment 13, flushes the memtable to
+ * {@code partitions/0007.mv}, fsyncs that file, and names its new version in the mark. Only then does it drop segment
+ * 12, unless another file still needs it. If the power fails before the mark is written, the new version may be torn,
+ * so n1 opens the previous one and replays segment 12.
  *
  * <p><b>A node that may have forgotten some of its own writes takes new actors.</b> A causal context says "all writes
  * of this actor up to this counter". If such a node kept its actor, its next write would cover the forgotten ones too,

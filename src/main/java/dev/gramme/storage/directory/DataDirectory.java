@@ -164,12 +164,13 @@ public final class DataDirectory implements AutoCloseable {
             CleanShutdownMark mark = CleanShutdownMark.of(root.resolve("closed"));
             clean = mark.matches(found.shutdownMark());
             stoppedMicros = clean ? mark.microsUntil(Instant.now()) : 0;
-            // The identity's shutdown mark is empty while a node runs, and so after a crash.
+            // After a crash the identity's shutdown mark is empty, and neither branch applies.
             if (found.shutdownMark().equals(FROM_COPY)) {
+                // The identity was damaged or missing, and its copy may be older. Nobody knows how the last run ended.
                 IncompletePartitionsFile.createWithAll(root, settings.partitions());
             } else if (!found.shutdownMark().isEmpty() && !mark.isSameFile(found.shutdownMark())) {
-                // A crash can't cause this. The directory was copied or restored, and other nodes may hold newer
-                // writes.
+                // The node was shut down cleanly, but "closed" is missing or is another file, which no crash can cause.
+                // The directory was copied or restored, and other nodes may hold newer writes.
                 IncompletePartitionsFile.markAllCopied(root, settings.partitions());
             }
             next = found.with(clean ? found.actors() : newActors, "");
@@ -177,7 +178,8 @@ public final class DataDirectory implements AutoCloseable {
         // First the identity, then the mark: the new identity ignores a mark that a crash leaves behind. The old
         // identity without its mark would look like a copied directory.
         writeIdentity(root, next);
-        // After the identity: without one, the next start would take these for somebody else's.
+        // After the identity. If a crash left these folders without one, the next start would refuse the directory as
+        // somebody else's.
         for (String name : new String[] {"log", "partitions"}) {
             Files.createDirectories(root.resolve(name));
         }

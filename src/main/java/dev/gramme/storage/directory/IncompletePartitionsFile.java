@@ -126,7 +126,8 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
                     .filter(partition -> isCopy && (!before.isIncomplete(partition) || before.isOnlyCopied(partition)))
                     .forEach(created.copied::add);
         } catch (DamagedFileException noneToKeep) {
-            // The other owners know whether a partition is lost, and tell this node at the end of its rebuild.
+            // The old file is missing or damaged, so it has no marks of damage to keep. The other owners know whether a
+            // partition is lost, and tell this node at the end of its rebuild.
         }
         created.rewrite();
         return created;
@@ -197,7 +198,8 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
             return;
         }
         boolean isChanged = isDamaged ? damaged.add(partition) : damaged.remove(partition);
-        // At the end of a rebuild, the mark leaves the file with the partition, which saves an fsync for each.
+        // If a rebuild clears the mark of damage, the partition is still incomplete. The mark can then leave the file
+        // later, together with the partition, which saves an fsync for each.
         boolean mustWrite = isDamaged ? hasUnwrittenDamage() : isChanged && loss == NONE;
         if (mustWrite) {
             try {
@@ -234,6 +236,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     public synchronized void rejoins(IntPredicate holds) {
         if (all(losses.length()).stream().anyMatch(holds)) {
             hasRejoined = true;
+            // If the file listed all partitions already, markAllIncomplete would skip the write, and the flag with it.
             certainlyListed.clear();
         }
     }

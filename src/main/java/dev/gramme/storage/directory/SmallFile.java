@@ -44,6 +44,8 @@ public final class SmallFile {
         }
         byte[] found = readIfIntact();
         if (isInDoubt && found != null) {
+            // This process has not written the file yet, or its last write failed and may have left either version. So
+            // an intact file is no sign of a loss, and its content counts.
             content = found;
         }
         isInDoubt = false;

@@ -44,7 +44,7 @@ final class HintCopy implements AutoCloseable {
         this.original = original;
         this.writtenToOriginal = original.writtenBytes();
         this.path = StoreCopy.of(original.file());
-        // MVStore would add to the rest of an earlier attempt.
+        // An earlier attempt may have left this file, and MVStore would open it and add to it.
         Files.deleteIfExists(path);
         this.copy = StateFile.open(
                 path,
@@ -95,7 +95,7 @@ final class HintCopy implements AutoCloseable {
         return bytes;
     }
 
-    /** Repeats a change of the original. {@link #committed} must follow. */
+    /** Repeats a change of the original, if the copy has passed that key already. {@link #committed} must follow. */
     void changed(byte[] key, MemtableEntry hint) {
         if (next != null && Arrays.compareUnsigned(key, next) < 0) {
             follow(() -> copy.put(key, hint));

@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file of hints. A checkpoint moves recent hints here from memory, and creates the file when it is first needed. A
- * damaged file is quarantined, and replaced by an empty one. That loses no write: a hint is a second copy, and read
- * repair and anti-entropy bring it to the owner too.
+ * damaged file is quarantined, and replaced by an empty one. Read repair and anti-entropy make up for the lost hints,
+ * except for writes that no owner has.
  *
  * <p>A checkpoint saves the file's valid version in its mark, and a start after a crash opens that version. Any thread
  * may read; this object's lock guards opening, writing and closing.
@@ -234,7 +234,8 @@ public final class HintFile {
                     + ", and should have at least " + expected);
         }
         if (!found.equals(expected)) {
-            // A copy has taken the file's place, or an older release has written it.
+            // The file is newer than expected: a copy has taken its place, or an older release has written it. That
+            // version may not be fsynced, so fsync it before it counts.
             file.force();
             validVersion = found;
         }
@@ -423,7 +424,7 @@ public final class HintFile {
         copyRoom.release();
         close(file);
         context.disk().replace(complete.path(), path);
-        // Before the mark names a version of the copy.
+        // A power failure could still undo the rename. Make it durable before a mark can name the copy's version.
         context.disk().fsyncDirectory(context.directory().root());
         validVersion = copied;
     }

@@ -58,7 +58,8 @@ public final class ReappearingHints {
     private void end(Mutation hint, boolean durable) {
         int partition = hint.partition();
         if (!durable) {
-            // First, so that the change always counts as pending or as refused.
+            // Counted as refused before it stops being pending. Otherwise another thread could see neither, and allow a
+            // purge.
             refused.incrementAndGet(partition);
         }
         if (hint instanceof Mutation.DropHint) {

@@ -3,11 +3,13 @@
  *
  * <p>New hints and dropped ones are in memory and in the commit log, until a checkpoint writes them to the file
  * {@code hints.mv}. {@link HintStore} counts hints by owner and partition, so that nothing searches where there are
- * none. A damaged file is quarantined and its hints are lost: read repair and anti-entropy bring their writes to the
- * owners. The {@linkplain StoredOutbox outbox} is stored in the same file.
+ * none. A damaged file is quarantined and its hints are lost: read repair and anti-entropy deliver their writes
+ * instead, if some owner has them. The {@linkplain StoredOutbox outbox} is stored in the same file.
  *
- * <p>A purge of tombstones may begin only when no node has an older hint. {@link ReappearingHints} therefore tracks
- * where a crash could bring back a hint that was dropped.
+ * <p>A purge of tombstones may begin only when no node has an older hint. For example, n4 keeps a hint while n3 is
+ * down, delivers it when n3 returns, and drops it. If n4's disk is full and its log refuses the drop, a crash would
+ * bring the hint back, and with it a value that may have been deleted since. So n4 still counts as having hints for
+ * that partition until a checkpoint has written the drop ({@link ReappearingHints}).
  */
 @NullMarked
 package dev.gramme.storage.hint;

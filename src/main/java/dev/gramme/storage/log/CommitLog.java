@@ -132,8 +132,8 @@ public final class CommitLog implements AutoCloseable {
         synchronized (lock) {
             long maxBytes = bytes <= SMALL_BYTES ? maxQueuedBytes + maxQueuedBytes / 8 : maxQueuedBytes;
             boolean fits = queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxBytes;
-            // A full disk may have refused the base while the record was encoded.
-            // An empty queue takes a record of any size.
+            // While this record was being encoded, a full disk may have refused the base of one of its deltas. A replay
+            // could not apply that delta, so refuse this record too. An empty queue takes a record of any size.
             if (closing || (queuedMutations > 0 && !fits) || lacksBase(record, bases)) {
                 refusedBases.refused(bases);
                 hasOverflowed = true;
@@ -263,7 +263,8 @@ public final class CommitLog implements AutoCloseable {
                 pauses.add(waitedFor, beganNanos, System.nanoTime());
             }
             if (roll) {
-                // Mutations that are queued now go to the new segment. They are in the memtables already.
+                // A checkpoint waits for a new segment. The queued mutations need not be written first: they go to the
+                // new segment, which the checkpoint keeps.
                 writer.roll();
                 synchronized (lock) {
                     rollRequested = false;

@@ -18,8 +18,8 @@ import java.util.zip.CRC32C;
  * <p>Frames follow, one for each group commit. A frame's header has 32 bytes: length of the payload (4), CRC32C of the
  * rest of the header and the payload (4), the frame's number, which is one more than that of the frame before (8), the
  * number of the last frame of the segment that was known to be fsynced when this one was written, 0 if none was (8),
- * the segment's salt again (8). The payload is a list of mutations. A frame is written at once, so after a crash it is
- * there as a whole, or not at all.
+ * the segment's salt again (8). The payload is a list of mutations. A crash may tear a frame, but its checksum then
+ * fails, so a frame is replayed as a whole or not at all.
  *
  * <p>After each fsync, an <em>fsync mark</em> follows the last frame: a frame header with length 0 and number 0. It
  * vouches for the last frames until the next frame overwrites it. The mark itself is not fsynced, so it may be missing,

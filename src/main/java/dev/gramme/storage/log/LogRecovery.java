@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *   <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
  * </ul>
  *
- * <p>Frames are numbered consecutively across segments. The end mark shows whether whole segments were lost.
+ * <p>Frames are numbered consecutively across segments. The {@link LogEndMark} shows whether whole segments were lost.
  */
 public final class LogRecovery {
     /** More frames than a log can have. It bounds the search for a whole frame behind a broken one. */
@@ -119,7 +119,7 @@ public final class LogRecovery {
             all.filter(file -> LogFormat.numberOf(file) >= 0).sorted().forEach(files::add);
         }
         if (!files.isEmpty() && isBlank(files.getLast())) {
-            // The writer creates the next segment before it needs it. The log ends in the one before.
+            // The last segment was prepared ahead of time, and never used. The log ends in the one before.
             deleteUnused(files.removeLast());
         }
         long expected = firstSegment;
@@ -127,7 +127,8 @@ public final class LogRecovery {
             Path file = files.get(i);
             long number = LogFormat.numberOf(file);
             if (number < firstSegment) {
-                // The files hold its mutations. A crash came before it was deleted.
+                // A checkpoint has written this segment's mutations to the files, but a crash kept it from deleting the
+                // segment.
                 Files.delete(file);
                 continue;
             }
@@ -228,6 +229,8 @@ public final class LogRecovery {
                 }
                 return offset;
             }
+            // A later frame or fsync mark proves that the broken frame was fsynced, so acknowledged writes are lost.
+            // Report that, and go on at the next whole frame, if there is one.
             nextFrame = next < 0 ? remainder.forcedFrame() + 1 : in.getLong(next + LogFormat.FRAME_NUMBER_AT);
             reportDamage(
                     file,

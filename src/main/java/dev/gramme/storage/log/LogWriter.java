@@ -147,7 +147,6 @@ public final class LogWriter {
         if (!broken.isEmpty()) {
             return PersistCallback.Outcome.BROKEN;
         }
-        // The log becomes full if free space is below the minimum, and deleting the spare segment files doesn't help.
         if (!intoReserve && !isFull() && !space.hasRoom() && !(deleteSpares() && space.hasRoomNow())) {
             setFull();
         }
@@ -221,7 +220,8 @@ public final class LogWriter {
 
     /** The log, or a store, found no room on the disk. From any thread. */
     public void setFull() {
-        // First, so that reuse() keeps no file that this misses.
+        // A checkpoint may be adding a spare file right now. With the flag set first, either this call deletes that
+        // file, or reuse() sees the flag and does.
         space.setFull();
         deleteSpares();
     }
@@ -327,7 +327,8 @@ public final class LogWriter {
         roll();
         deleteSpares();
         try {
-            // The directory of a broken log may belong to another process by now.
+            // The log may be broken because another process has taken over the directory. The prepared segment's name
+            // may then be in use there, so a broken log leaves that file alone.
             nextSegment.close(/* deletes= */ broken.isEmpty());
         } catch (IOException failure) {
             breakDown("deleting the empty log segment after " + open.number() + " failed: " + failure);

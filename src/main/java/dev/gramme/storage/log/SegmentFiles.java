@@ -45,7 +45,8 @@ final class SegmentFiles {
         }
         try (FileChannel channel = FileChannel.open(closed.file(), StandardOpenOption.READ)) {
             if (IntactFrames.of(closed, channel, salt).end() >= closed.bytes()) {
-                // It may really be a copy, which its maker has not fsynced.
+                // The file may really have been replaced by a copy, which its maker has not fsynced. Make it durable
+                // before the log relies on it.
                 channel.force(true);
                 Disk.fsyncRealDirectory(Objects.requireNonNull(closed.file().getParent()));
                 files.replace(closed.file(), known, found);
@@ -56,6 +57,8 @@ final class SegmentFiles {
     /** @param bytes how much has been written to the file; 0 to check only its name */
     boolean isLost(Path file, long bytes) throws IOException {
         FileStamp stamp = files.get(file);
+        // The log may recycle the file during this check, which would look like a loss. It forgets the file first, so
+        // the last condition rules that out.
         return stamp != null
                 && (!stamp.isAt(file) || (bytes > 0 && wasTruncated(file, bytes)))
                 && stamp.equals(files.get(file));

@@ -5,8 +5,11 @@
  * (group commit, {@link CommitLog}). The log consists of segments, which checkpoints delete once the files hold their
  * mutations ({@link LogWriter}). A checkpoint also creates the next segment ahead ({@link NextSegment}).
  *
- * <p><b>Recovery.</b> After a crash, {@link LogRecovery} replays the segments into the memtables. It distinguishes a
- * torn last write, which was never acknowledged, from corruption of data that was fsynced.
+ * <p><b>Recovery.</b> After a crash, {@link LogRecovery} replays the segments into the memtables. For example, n1
+ * writes three waiting puts as frame 41, fsyncs it, and acknowledges them all. The power fails while it writes frame
+ * 42. Recovery replays frame 41, and finds frame 42 broken. Nothing behind that frame says that it was fsynced, so it
+ * is cut off as a torn write. If frame 43 did say so, acknowledged writes would be lost: n1 would report damage, replay
+ * the rest, and rebuild its partitions from n2 and n3.
  *
  * <p><b>Frames and values.</b> The log holds values exactly as clients sent them. Each frame carries a salt that no
  * client can guess ({@link LogFormat}), so a value that looks like a frame is never replayed.
