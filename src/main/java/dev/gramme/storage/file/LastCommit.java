@@ -9,8 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the last commit of an MVStore file that no checkpoint names any more. MVStore's own search silently settles for
- * an earlier commit if the last one is damaged, which would uncover overwritten and deleted values.
+ * Finds the last commit of an MVStore file that no checkpoint names any more, such as a quarantined one. MVStore's own
+ * search silently settles for an earlier commit if the last one is damaged, which would uncover overwritten and deleted
+ * values.
  *
  * <p>A commit writes one chunk of whole blocks. Its number is in the chunk's header and footer, and at times in the
  * file's header. Any one of these shows that the commit has existed.

@@ -72,7 +72,8 @@ public final class MarkedVersions {
     /** Whether the next commit may go ahead without a new mark, given the file's marked version, if it has one. */
     private static boolean isUsable(StateFile.@Nullable FileVersion version, StateFile file) {
         if (version == null) {
-            // Another thread may be writing a mark that names any version so far, also of a file that this one
+            // The mark does not name this file, but another thread may be writing one that names any version so far, so
+            // all are kept. That is not enough for a copy: the named version may belong to the file that it has
             // replaced.
             return !file.isCopy() && file.commits() < MOST_COMMITS;
         }

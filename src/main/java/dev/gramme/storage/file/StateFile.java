@@ -115,7 +115,8 @@ public final class StateFile {
                 if (StoreFailure.of(foreign) != StoreFailure.DAMAGED) {
                     throw foreign;
                 }
-                // The block may belong to another version. If the file is damaged, this shows again.
+                // The bytes at that block are wrong, but a copy may have replaced the file since the version was noted.
+                // Open the newest version instead. If the file is damaged, that shows again.
             }
         }
         return open(file, name, 0, cacheMegabytes, pageBytes, map, buffers);

@@ -90,7 +90,8 @@ abstract class StoreFile extends RandomAccessStore {
             return true;
         }
         SFChunk header = readChunkHeaderOptionally(first);
-        // The header has no checksum. If the chunk's footer is there, the length in the header is wrong.
+        // The header may say that the chunk runs past the file's end, but it has no checksum. If the chunk's footer is
+        // there, the file was not truncated, and the length in the header is wrong.
         boolean isCut = header != null
                 && first + header.len > blocks
                 && LongStream.rangeClosed(first + 1, blocks)
@@ -109,6 +110,8 @@ abstract class StoreFile extends RandomAccessStore {
     protected void readStoreHeader(boolean recoveryMode) {
         SFChunk last = block == 0 ? null : readChunkHeaderOptionally(block);
         if (last == null || readChunkHeaderAndFooter(block, last.id) == null) {
+            // No block was named, or no whole chunk lies there. Let MVStore search, unless a read error has hidden the
+            // chunk: it could then open an older version.
             requireNoFailedRead();
             super.readStoreHeader(recoveryMode);
             return;

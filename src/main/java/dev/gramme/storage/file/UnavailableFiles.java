@@ -92,6 +92,8 @@ public final class UnavailableFiles {
         boolean isNew;
         synchronized (this) {
             if (hasReadError(file)) {
+                // The file has a read error that is being retried. Keep that entry, because with any other problem in
+                // its place, one successful read would take the file off the list.
                 return new StoreBrokenException(sentence, failure);
             }
             isNew = current.values().stream().noneMatch(other -> other.remedy().equals(problem.remedy()));

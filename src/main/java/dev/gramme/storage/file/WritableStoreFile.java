@@ -14,9 +14,7 @@ import org.h2.mvstore.SFChunk;
 import org.h2.store.fs.FilePath;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The file beneath an H2 MVStore that is written to. It locks the file, and counts the bytes read and written.
- */
+/** The file beneath an H2 MVStore that is written to. It locks the file, and counts the bytes read and written. */
 final class WritableStoreFile extends StoreFile {
     private final WriteBuffers buffers;
 

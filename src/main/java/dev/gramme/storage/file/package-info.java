@@ -9,9 +9,13 @@
  * partly written, and it opens a truncated file at an older version without an error. So {@link StateFile.FileVersion}
  * says which version to open and where it lies, and {@link MarkedVersions} protects it.
  *
+ * <p>For example, the checkpoint's mark names version 8 of {@code hints.mv}, at block 120. The next commit writes
+ * version 9 without overwriting any page of version 8, and the power fails before the next mark. The node then opens
+ * the chunk at block 120, ignores version 9, and takes its changes from the commit log.
+ *
  * <p><b>Memory.</b> A node has one file for each partition, often 256, so an open file must keep next to nothing. Large
- * states are stored apart from their headers, all files share one write buffer ({@link WriteBuffers}), and pages are
- * cached only where the heap is large.
+ * states are stored apart from their headers, and all files share one write buffer ({@link WriteBuffers}). Partition
+ * files have no cache of their own, but share an {@link InnerPageCache} and a {@link FilterCache}.
  *
  * <p><b>Failures.</b> {@link UnavailableFiles} lists the files that are temporarily unavailable but not known to be
  * damaged.

@@ -7,6 +7,10 @@
  * them lie in the same arrays ({@link PackedMap}, {@link PackedCache}). A request copies and decodes the state that it
  * needs, unless it is still decoded from a request since the last collection. These objects die young.
  *
+ * <p>For example, a {@link PackedMap} stores a key of 20 bytes and a value of 300 behind 24 bytes of links, lengths and
+ * sequence number. That takes a chain of three cells of 128 bytes, and no Java object. A million such entries take
+ * about 370 arrays.
+ *
  * <p>The arrays are part of the heap, so the heap's limit bounds them too. The libraries for maps outside the heap are
  * either unordered or depend on {@code sun.misc.Unsafe}, which the JDK is removing.
  */

@@ -116,11 +116,12 @@ final class IncomingFile implements BulkStore.Incoming {
         if (!states.bulk().clearLog(partition, decided.generation)) {
             throw new IOException("it needs a checkpoint, which could not finish");
         }
-        // Without this, a purge in the memtable could be flushed and merged away between two catch-ups.
+        // The memtable may hold a purge. If that were flushed and merged away between two catch-ups, the received file
+        // would never see its removal markers, and would keep the purged keys. So flush it before the first one.
         if (!states.flusher().flushEarly(partition)) {
             throw new IOException("the partition is being dropped or purged");
         }
-        // Flushes wait only for the last catch-up, which follows a short one.
+        // Catch up without the lock until a round is short, so that flushes wait only briefly for the last one.
         long bytes = Long.MAX_VALUE;
         for (int round = 0; round < MAX_ROUNDS && bytes > RunningCopy.LAST_ROUND_BYTES; round++) {
             bytes = catchUp(complete);

@@ -128,7 +128,8 @@ public final class KnownFiles {
     void opened(int partition, RunFile file) {
         FileShape shape = file.shape();
         if (!isSettled(revision(partition)) && shape.equals(shape(partition))) {
-            // The pieces of an unfinished flush would look like garbage, and cause a needless copy.
+            // A flush is in progress, and has committed pieces that the manifest does not name yet. They would look
+            // like garbage and cause a needless copy, so keep the earlier figures.
             return;
         }
         shapes.set(partition, shape);

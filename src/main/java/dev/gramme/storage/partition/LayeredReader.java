@@ -36,12 +36,15 @@ final class LayeredReader {
         PartitionMemtable memtable = memtables[partition];
         while (true) {
             Layer top = memtable.top();
-            // The memtable first: the file has what a checkpoint removes from it meanwhile.
+            // A flush may move a state from the memtable to the file meanwhile. Reading the memtable first finds it in
+            // at least one of them.
             LayeredRead<P> read = begin.apply(top);
             if (!top.hidesFile()) {
                 P found = files.query(partition, read::with);
                 return found == null ? read.with(null) : found;
             }
+            // The partition was dropped, so only the memtable counts. But if the top layer has changed, a checkpoint
+            // may have moved its states to a new file, and the read starts again.
             if (top == memtable.top()) {
                 return read.with(null);
             }

@@ -109,7 +109,8 @@ public final class MemtableFlusher {
 
     /** Whether the partition's file has everything. */
     public boolean isWritten(int partition) {
-        // In this order: a drop that comes in between may take what waits, and a power failure may undo the drop.
+        // A concurrent drop may empty the memtable. A power failure could undo that drop, and the file would then lack
+        // the discarded changes. So look for a drop after reading the size.
         return bytes(partition) == 0 && !memtables[partition].top().hidesFile();
     }
 
@@ -167,7 +168,8 @@ public final class MemtableFlusher {
         PartitionMemtable memtable = memtables[partition];
         // Read after the freeze, so that it covers all purges among the frozen states.
         PurgeFence purgedFence = layer.purgedFence();
-        // The rule of order above: a purge has come since the mark was written.
+        // A purge has come since the mark was written. The file must not forget its keys yet, so wait for a mark that
+        // has its fence.
         if (!layer.hidesFile() && purgedFence.isNewerThan(PurgeFence.of(markedFences.get(partition)))) {
             return false;
         }

@@ -110,7 +110,11 @@ final class OpenPartitionFiles {
         return merging.get(partition) > 0;
     }
 
-    /** Closes the file if much was written to it, because MVStore remembers the offset of each written page. */
+    /**
+     * Closes the file if much was written to it, because MVStore remembers the offset of each written page. It stays
+     * open if another node is copying it, which would have to start over, or if another program has deleted it, because
+     * only the open descriptor can restore it.
+     */
     void endMerge(int partition) {
         if (merging.decrementAndGet(partition) > 0) {
             return;

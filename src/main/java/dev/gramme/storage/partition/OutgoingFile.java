@@ -59,7 +59,10 @@ final class OutgoingFile implements BulkStore.Outgoing {
         return taken;
     }
 
-    /** The flush must leave room to save the new ring. A transfer key by key needs none. */
+    /**
+     * On a nearly full disk, the flush could take the room that is needed to save the new ring. The transfer then
+     * fails, and the partition moves key by key, which needs no flush.
+     */
     private void requireRoomForFlush() throws IOException {
         StorageContext context = files.context();
         long room = context.disk().usableBytes(context.directory().root())

@@ -111,7 +111,7 @@ public final class PartitionCompaction {
                 .filter(partition -> known.bytes(partition) <= copyRoom && !known.isExported(partition))
                 .filter(partition -> isTooLarge(partition, limit)
                         || lacksRoomToMerge(known.shape(partition), mergeRoom)
-                        // A rebuild merges within its copy, which may double that.
+                        // A rebuild also merges runs within its copy, which may double the copy's size.
                         || (needsRebuild(partition) && known.bytes(partition) <= Math.min(copyRoom / 2, 2 * mergeRoom)))
                 .max(Comparator.comparingLong(this::freeableBytes));
         boolean mergesFirst =
@@ -344,7 +344,8 @@ public final class PartitionCompaction {
             isDone = true;
         } finally {
             if (!isDone) {
-                // The first commit after an opening removes the unfinished run.
+                // The merge has failed or given up, and may have left an unfinished run. Close the file: the first
+                // commit after it is reopened removes such runs.
                 open.close(partition, file);
             }
         }

@@ -53,7 +53,9 @@ final class PartitionCopy {
         this.partition = partition;
         this.file = file;
         this.path = StoreCopy.of(context.partitionFile(partition));
-        // In the middle of a flush, the version is ahead of the snapshot, and the copy would pass for compact.
+        // During a flush, the file's version may include changes that its snapshot still lacks. The copy would then
+        // have to catch up with them, but would pass for compact because the version has not changed. The lock keeps
+        // flushes out.
         synchronized (open.lock(partition)) {
             this.began = file.fileVersion();
             this.running = new RunningCopy(file, path);

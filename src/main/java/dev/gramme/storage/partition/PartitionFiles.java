@@ -361,7 +361,7 @@ public final class PartitionFiles {
         }
         try {
             context.directory().requireMounted();
-            // The volume may have come back just now.
+            // The volume may have been unmounted at the first check, and have come back since. Look again.
             return !Disk.exists(path);
         } catch (IOException vanished) {
             throw context.unavailableFiles().report(path, vanished);

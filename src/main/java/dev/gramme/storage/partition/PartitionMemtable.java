@@ -207,12 +207,12 @@ public final class PartitionMemtable {
                 }
             }
             if (refused.purgedFence().isNewerThan(top.drop.purgedFence)) {
-                // A purge has raised it since.
+                // A purge came after the refused drop. Its removals have just moved down, so its fence must too.
                 below.highestPurgedFence.accumulateAndGet(refused.purgedFence(), PurgeFence::max);
             }
             undoneDrops++;
             top = below;
-            // Not before: a reader would find neither these nor those below.
+            // Only after the top has changed: until then, readers find the moved states only in this layer.
             refused.states.clear();
         }
         countBytes();

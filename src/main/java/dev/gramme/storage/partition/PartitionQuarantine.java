@@ -120,6 +120,8 @@ public final class PartitionQuarantine {
                 return false;
             }
             if (!isStarted && file != null && takesLong(partition)) {
+                // The replay of the log has found damage in a large file. A salvage in the background would make the
+                // file unavailable, but deltas still need their bases from it. So the salvage waits for start().
                 known.recordLoss(partition, () -> deferred.putIfAbsent(partition, broken));
             } else {
                 replace(partition, String.valueOf(broken.getMessage()), /* skipsUnreadable= */ false);
@@ -161,7 +163,8 @@ public final class PartitionQuarantine {
         // The damaged file keeps its name during the salvage, and checkpoints note it as before. So a start after a
         // crash finds the damage again, and starts over.
         if (validVersion != null && isStarted && takesLong(partition)) {
-            // Forgets a bad sector, which the other owners have already vouched for.
+            // The file may be listed with a bad sector, although the other owners have already vouched for their
+            // copies. That entry would stay in place of the salvage's report, so forget it.
             context.unavailableFiles().forget(path);
             reportSalvage(partition);
             salvages.add(
@@ -233,7 +236,8 @@ public final class PartitionQuarantine {
             if (whole != null) {
                 StateSalvage.delete(context, copy);
             }
-            // The file must stay known: an unknown one is deleted as the remains of a crash.
+            // The file could not be moved or replaced. It must stay known, because an unknown file may be deleted as
+            // the remains of a crash.
             throw context.unavailableFiles().report(path, failure);
         }
         known.forget(partition);

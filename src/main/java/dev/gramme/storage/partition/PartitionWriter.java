@@ -108,7 +108,8 @@ public final class PartitionWriter {
         try {
             writeMark();
         } catch (RuntimeException failure) {
-            // Readers will see the states, so nothing more may be acknowledged.
+            // The received file is in place, but the mark does not name it. Readers will see states that a crash could
+            // take away, so the node must acknowledge nothing more.
             onFailedWrite.accept(context.partitionFile(partition) + " could not be made durable: " + failure);
             throw failure;
         } finally {
@@ -135,7 +136,8 @@ public final class PartitionWriter {
     /** Gives a finished copy the name of the partition's file. The caller holds the partition's lock. */
     void replace(int partition, Path copy, StateFile.FileVersion copied) throws IOException {
         long size = Files.size(copy);
-        // The old file stays open until it has lost its name, because the rename may take long.
+        // The rename may take long, and readers of a closed file would wait for the lock. So the old file is closed
+        // last.
         context.disk().replace(copy, context.partitionFile(partition));
         known.nameAdded();
         known.compacted(partition, size, copied);

@@ -75,7 +75,8 @@ final class SalvageQueue {
                 salvage.accept(() -> !stopping && isCurrent(partition, version));
             }
         } catch (CancellationException unwanted) {
-            // If the file is still there, the damage is found again after the next start.
+            // The node stops, or the file was removed. If it is still there, the damage is found again after the next
+            // start.
         } catch (RuntimeException | Error failure) {
             LOG.log(
                     System.Logger.Level.WARNING,

@@ -121,7 +121,6 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public VersionSet read(int partition, Key key) {
-        // First the cache, which has what readers see.
         StateCache cache = caches.of(partition);
         Decoded cached = cache.get(partition, key);
         if (cached != null) {
@@ -141,8 +140,8 @@ public final class StateStore implements ReplicaStore {
             if (!top.hidesFile()) {
                 return readFile(partition, key, record, cache);
             }
-            // If the top layer has changed, a checkpoint has just put the state into the file, and readers see it
-            // again.
+            // The partition was dropped, so a key that the memtable lacks is absent. But if the top layer has changed,
+            // a checkpoint may have just moved the state to a new file, and the read starts again.
             if (top == memtable.top()) {
                 return VersionSet.EMPTY;
             }
@@ -197,7 +196,8 @@ public final class StateStore implements ReplicaStore {
             return null;
         }
         return new Fetched(entry.size(), () -> {
-            // In this order, the cache also forgets the state if another thread finds damage just now.
+            // Another thread may find damage at any moment. If it does so after the generation was checked, the cache,
+            // which was taken before, still forgets this state at its next use.
             StateCache cache = caches.of(partition);
             if (generation(partition) == generation) {
                 cache.putEncoded(partition, key, entry);
@@ -325,7 +325,8 @@ public final class StateStore implements ReplicaStore {
         BiConsumer<byte[], MemtableEntry> cacheIfCurrent = (record, entry) -> {
             StateCache cache = caches.of(partition);
             Layer top = memtables[partition].top();
-            // In this order, because a newer state leaves the memtable only after the revision has changed.
+            // The key may have been written since it was read, and the old state must not be cached then. A newer state
+            // leaves the memtable only after the revision has changed, so check the memtable first.
             if (!top.hidesFile()
                     && top.states().get(record, MemtableEntry.HEADER_BYTES) == null
                     && KnownFiles.isSettled(revision)

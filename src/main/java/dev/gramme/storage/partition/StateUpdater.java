@@ -99,7 +99,10 @@ public final class StateUpdater {
         });
     }
 
-    /** A large value becomes a stub without ever being cached, but the stub tells its size. */
+    /**
+     * The size of the expired values that the entry's stubs stand for. A large value becomes a stub without ever being
+     * cached, so only the stub tells how much space that frees.
+     */
     private static long bytesOfStubbedValues(MemtableEntry entry) {
         return entry.visibility() != Visibility.HIDDEN
                 ? 0

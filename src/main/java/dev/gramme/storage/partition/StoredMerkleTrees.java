@@ -203,6 +203,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
         try {
             change(held.tree, key, states.digest(partition, key), after);
         } catch (StoreBrokenException alreadyReported) {
+            // The old digest can't be read, so the tree can't follow this change. It is built again when it is needed.
             unload(partition);
         }
     }

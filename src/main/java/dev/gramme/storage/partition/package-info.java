@@ -6,10 +6,9 @@
  * writes the memtables to the files ({@link MemtableFlusher}); a state leaves the memtable only when the file that has
  * it is fsynced.
  *
- * <p><b>Merkle trees.</b> Records are stored in token order, each with the digest of its state. The leaves of the tree
- * over them are stored in the same {@linkplain dev.gramme.storage.run runs} as the records, so they are
- * correct after any crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly
- * what readers see.
+ * <p><b>Merkle trees.</b> Keys are stored in token order, each with the digest of its state. The leaves of the tree
+ * over them are stored in the same {@linkplain dev.gramme.storage.run runs} as the keys, so they are correct after any
+ * crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly what readers see.
  *
  * <p><b>Key index.</b> Each run also has its keys in the order of bucket and name. A listing merges them with the
  * memtable ({@link dev.gramme.storage.partition.names}).
@@ -17,10 +16,11 @@
  * <p><b>Merges.</b> {@link PartitionCompaction} merges a file's runs, or replaces the file by a copy. It shares the
  * partition's lock with flushes, and takes it only for one commit at a time, or for the last few megabytes of a copy.
  *
- * <p><b>Dropping a partition.</b> One mutation hides everything at once
- * ({@link PartitionMemtable}). The file is deleted, or moved to the quarantine, by the
- * first checkpoint that begins after the mutation was durable. A drop that the log refuses is undone, because a crash
- * would undo it too.
+ * <p><b>Dropping a partition.</b> One mutation hides everything at once. For example, n1 has handed partition 7 over to
+ * n4, and drops it. An empty layer goes on top of the {@link PartitionMemtable}, and hides the older states and the
+ * file from readers. If the log refuses the drop, n1 removes that layer and the data is visible again, because a crash
+ * would bring it back too. Otherwise the first checkpoint that begins after the drop was durable deletes the file. A
+ * drop of outdated data moves the file to the quarantine instead.
  *
  * <p><b>Purging tombstones.</b> One mutation removes the named keys, unless they have changed, and raises the
  * partition's purged fence. No file forgets a key before the checkpoint's mark has that fence.

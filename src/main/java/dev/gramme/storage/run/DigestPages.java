@@ -101,6 +101,7 @@ final class DigestPages {
                     end = page.end();
                     ahead = null;
                 } else {
+                    // No page covers this key. Read the states up to the next page, if there is one.
                     entries = run.cursor(key, false);
                     end = page == null ? BlockRun.END_OF_BLOCKS : page.start();
                     ahead = page;

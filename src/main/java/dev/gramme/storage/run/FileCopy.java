@@ -35,7 +35,7 @@ public final class FileCopy implements AutoCloseable {
 
     public FileCopy(Path path, StorageContext context) throws IOException {
         this.path = path;
-        // MVStore would add to the rest of an earlier attempt.
+        // An earlier attempt may have left this file, and MVStore would open it and add to it.
         Files.deleteIfExists(path);
         this.copy = RunFile.open(path, StateFile.FileVersion.UNKNOWN, context, RunFile.Guard.NONE);
         copy.store().countOnFrom(StoreCopy.UNFINISHED);

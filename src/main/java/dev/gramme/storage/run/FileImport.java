@@ -142,7 +142,10 @@ public final class FileImport {
         return () -> states.next() instanceof RunEntry state ? state : records.next();
     }
 
-    /** A skipped run may have replaced the entry, whose large values are then gone. So the newest one decides. */
+    /**
+     * Removes the entry's key if {@code keeps} rejects its newest state. The entry itself may be outdated: a run that
+     * the check skips may have replaced it, and its large values are gone then.
+     */
     private void check(RunEntry entry, Snapshot whole, BulkStore.Filter keeps) {
         Key key = entry.section() == Section.STATES
                 ? StateKeys.key(entry.name())

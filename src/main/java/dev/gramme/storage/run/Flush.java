@@ -148,7 +148,10 @@ final class Flush {
         }
     }
 
-    /** The digest in the result may be that of another key. */
+    /**
+     * Returns a header with the visibility of the key's change; null if there is none. To save a search, it is mostly
+     * {@link #usual}, so its digest may be that of another key.
+     */
     private @Nullable MemtableEntry headerOfSameKind(byte[] record) {
         if (unusual.get(slotOf(record))) {
             return changes.get(record, MemtableEntry.HEADER_BYTES);
@@ -275,6 +278,7 @@ final class Flush {
             return RunEntry.plain(key, deadline);
         }
         StateHeader replaced = changes.replaced(record);
+        // The new state has no deadline for a stub. If the replaced state may have had one, hide that.
         return replaced == null || replaced.visibility() == Visibility.UNCERTAIN ? RunEntry.removal(key, record) : null;
     }
 

@@ -57,6 +57,7 @@ public final class IntactStates {
         try {
             return run.mayContain(StateKeys.token(record));
         } catch (StoreBrokenException brokenFilter) {
+            // The Bloom filter can't be read, but the key's block may be intact. Search the run.
             return true;
         }
     }

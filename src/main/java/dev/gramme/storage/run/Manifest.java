@@ -34,6 +34,8 @@ record Manifest(List<BlockRun> runs, long liveWeight, long nextValueId, long val
     static Manifest read(StateFile store, FilterCache filters) {
         byte[] bytes = store.hasMap(MAP) ? store.map(MAP).get(KEY) : null;
         if (bytes == null) {
+            // Only a new file, or one from an earlier release, has no manifest. In any other, damage has hidden it, and
+            // the file must not pass for empty.
             boolean hasRuns = store.mapNames().stream().anyMatch(name -> name.startsWith(BlockRun.MAP_PREFIX));
             if (hasRuns || (store.commits() > 0 && !OldLeaves.areIn(store))) {
                 throw new IllegalStateException("its manifest is missing");

@@ -33,7 +33,7 @@ public sealed interface Run permits BlockRun, OldTree {
 
     /**
      * False if no key of the run has reached a deadline of this cause by {@code wallMillis}. A cause stands for the
-     * purge of tombstones, or for one time-to-live attribute of a table: see {@link Deadlines}.
+     * purge of tombstones, for stubs, or for one time-to-live attribute of a table: see {@link Deadlines}.
      */
     boolean mayBeDue(int cause, long wallMillis);
 

@@ -62,7 +62,8 @@ public final class RunFile {
     private boolean mayHaveOrphans = true;
 
     private RunFile(StateFile store, int partitions, FilterCache filters, Guard guard) {
-        // A file that is written as a copy of another has negative versions until it is finished.
+        // Only an unfinished copy has negative versions. So this is a copy that has lost its last commits, and may lack
+        // any part of the original's states.
         if (store.fileVersion().version() < 0) {
             throw new IllegalStateException("it has lost its end, and is at a version from before it was complete");
         }

@@ -162,7 +162,8 @@ final class RunWriter {
                                 : new MemtableEntry(state.value()).state());
             }
         } catch (RuntimeException undecodable) {
-            // Readers of this key report the damage. It must not keep its neighbours from being written.
+            // This state can't be decoded, which its readers will report. It must not keep its neighbours from being
+            // written, so the run goes without traits.
             traits = null;
         }
     }

@@ -6,6 +6,10 @@
  * to skip. The newest entry of a key wins. A {@link Merge} replaces runs of similar size by one ({@link MergePolicy}).
  * {@link LargeValues} lie outside the runs.
  *
+ * <p><b>Example.</b> Run 1 has {@code k=a}, and run 2 has {@code k=b}. Later {@code k} is deleted and purged, so run 3
+ * has a <em>removal marker</em> for it. A read stops at that marker, and finds no key. A merge of runs 2 and 3 drops
+ * {@code k=b} but keeps the marker, because run 1 may have the key. A merge of all three drops the marker too.
+ *
  * <p><b>Atomicity.</b> Flushes and merges commit in pieces, so they need little memory. Their output counts only from
  * the commit whose {@link Manifest} names it. Readers use the {@link Snapshot} of one commit.
  *

@@ -82,6 +82,8 @@ abstract class FileCheck implements ScrubTask {
             } catch (RuntimeException broken) {
                 close();
                 if (!current.pinned.isOpen().getAsBoolean()) {
+                    // The node has closed or replaced the file during the slice, so the pin no longer protected its
+                    // pages. The failure proves nothing.
                     return ScrubSlice.RETRY;
                 }
                 if (confirmation.isConfirmedBy(broken)) {
@@ -102,6 +104,8 @@ abstract class FileCheck implements ScrubTask {
             if (StoreFailure.of(reported) != StoreFailure.DAMAGED && !Disk.isFull(reported)) {
                 throw reported;
             }
+            // The node's own opening has found the damage, and has dealt with it as far as the disk has room. Only the
+            // finding is left to record.
             return ScrubSlice.damaged(0, ScrubFinding.now(path, -1, String.valueOf(reported.getMessage())));
         }
     }

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 
 /**
  * The part of the scrub (the background search for damage on the disk) that verifies the checksums of the small
- * metadata files, all in one step. A damaged one is copied to the quarantine directory for an operator to inspect, and
- * written again from memory. So is a missing or unreadable one.
+ * metadata files, all in one step. A damaged, missing or unreadable one is written again from memory. A damaged one is
+ * first copied to the quarantine directory, for an operator to inspect.
  */
 final class SmallFilesCheck implements ScrubTask {
     private final DataDirectory directory;
@@ -60,7 +60,8 @@ final class SmallFilesCheck implements ScrubTask {
                 if (StoreFailure.of(unavailable) != StoreFailure.UNREADABLE) {
                     throw new UncheckedIOException(file + " could not be opened for the scrub", unavailable);
                 }
-                // This loses nothing, and moves the file off a bad sector.
+                // The disk can't read the file, perhaps because of a bad sector. Writing it again from memory loses
+                // nothing, and moves it elsewhere.
                 replace(file, entry.getValue(), /* keepsCopy= */ false);
             }
         }

@@ -10,9 +10,10 @@
  * ({@link dev.gramme.storage.file.ReadOnlyStoreFile}). It works in small slices, between which it yields to clients. A
  * partition's file is read at a pinned version, so that flushes and merges need not wait.
  *
- * <p>A damaged partition or hint file is quarantined, as if a reader had found the damage. Damage in the log or in a
- * metadata file loses nothing while the node runs, because everything in them is also in memory: the node writes it
- * again.
+ * <p>A damaged partition or hint file is quarantined, as if a reader had found the damage. For example, a block of
+ * partition 7 fails its checksum at n1, and fails again after the file is reopened. n1 marks the partition incomplete,
+ * salvages the intact states into a new file, and gets the rest from n2 and n3. Damage in the log or in a metadata file
+ * loses nothing while the node runs, because everything in them is also in memory: the node writes it again.
  */
 @NullMarked
 package dev.gramme.storage.scrub;

@@ -171,6 +171,8 @@ public final class Gaps {
         /** Adds the gaps that were found to the cache. Call this only if the page has proved valid. */
         public void commit() {
             synchronized (Gaps.this) {
+                // If the file was replaced during the visit, or more writes came than were noted, the gaps could hide a
+                // value, and are discarded.
                 if (!found.isEmpty() && losses == fileLosses && writes.size() <= MAX_WRITES_DURING_VISIT) {
                     lastVisit++;
                     found.forEach(Gaps.this::joinAndAdd);

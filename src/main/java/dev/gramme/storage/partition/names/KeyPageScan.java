@@ -91,7 +91,8 @@ public final class KeyPageScan {
             byte[] next = nextName();
             FullName name = next != null && IndexKeys.startsWith(next, prefix) ? IndexKeys.name(next) : null;
             if (next == null || name == null || !request.range.contains(name)) {
-                // The gap ends with its last name, so that appends to an empty queue don't have to split it.
+                // The listing has no more names. If the gap reached to the end of the range, each append to an empty
+                // queue would have to split it, so it ends with its last hidden name.
                 gaps.endAt(position);
                 return new KeyPage(listed, null);
             }

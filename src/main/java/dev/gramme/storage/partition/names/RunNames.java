@@ -58,12 +58,15 @@ final class RunNames implements NameSource {
     @Override
     public byte @Nullable [] next(byte[] position) {
         if (stretchEnd != null && !direction.hasPassed(stretchEnd, position)) {
+            // The walk is within a stretch, so offer only its last name. If another source has a name before that,
+            // get() still finds this run's tombstone for it.
             return stretchEnd;
         }
         boolean isAtStart =
                 entries == null && direction == Direction.FORWARDS && Arrays.equals(position, prefix.lowestName);
         RunEntry entry = seek(position);
         if (isAtStart && run.has(section) && (entry == null || !IndexKeys.startsWith(entry.key(), prefix.key))) {
+            // The walk began at the prefix's lowest name, and found none with it. Later pages can skip this run.
             run.noteEmpty(prefix.key);
         }
         if (entry == null) {
