@@ -148,6 +148,8 @@ public final class Acceptor {
         if (!mayVote(from, request, partition, cluster)) {
             return abstain(request, ReplicaStatus.NOT_OWNER);
         }
+        // This node has yet to learn from the other members whether its disk was rolled back. If it was, it has
+        // forgotten votes.
         if (!cluster.view().isDiskChecked()) {
             return abstain(request, ReplicaStatus.INCOMPLETE);
         }
@@ -180,7 +182,7 @@ public final class Acceptor {
                 : grant(request, status, partition, held, after, event);
     }
 
-    /** Returns null if the request has a delta from another state. */
+    /** Returns the state that this node holds if it grants the request; null if it lacks the base of the delta. */
     private static @Nullable VersionSet stateAfter(VoteRequest request, VersionSet held) {
         return switch (request) {
             case VoteRequest.Look look -> held;
@@ -256,8 +258,8 @@ public final class Acceptor {
                 || (stateView.takesDeletes()
                         && DiskReserve.admits(
                                 held, after, partition, self, event.cluster().view()))) {
-            // The log may store a delta in place of the state. But an unchanged state gets here only if its earlier
-            // write has failed, so the log has no base for a delta.
+            // The log may store a delta in place of the state. If the state is unchanged, however, its earlier write
+            // has failed, and the log has no base for a delta. It then gets the whole state.
             if (!after.equals(held)) {
                 delta = request instanceof VoteRequest.AcceptDelta accept
                         ? accept.delta()

@@ -8,8 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Keeps a proposer that has missed the beginning of a history from making changes without events. The other owners
- * refuse its proposals, but it has accepted them itself by then, and a later round may carry them on.
+ * Keeps a proposer from writing without events after a bucket's history was turned on and it has missed the news.
+ * Owners that know of the history refuse its Accept, but that is too late: the proposer has accepted the state itself
+ * by then, and a later round may adopt it. The history would then lack that write.
  *
  * <p>A won poll shows that the proposer was not behind when it opened the poll. That gives it a lease on the bucket,
  * and it proposes only commands that arrived before the lease ended. Without a lease it begins with a Prepare, which
@@ -24,6 +25,7 @@ final class HistoryLeases {
 
     void pollWon(Key key, long openedNanos) {
         if (endNanos.size() > MAX_BUCKETS) {
+            // Losing a lease is safe: the bucket's next round merely begins with a Prepare.
             endNanos.clear();
         }
         endNanos.merge(key.bucket(), openedNanos + ChangeStream.LEASE_MILLIS * EventContext.NANOS_PER_MILLI, Math::max);

@@ -60,7 +60,8 @@ final class LaggingOwners {
         VersionSet own = acceptor.vote(context.self(), new VoteRequest.Look(0, key, ring, 0), event)
                 .vote()
                 .state();
-        // Only while this node's own proposal is its latest state. Then it merely repeats an Accept, which is safe.
+        // If another node has prepared or proposed since, this node's state is no longer its own latest proposal, and
+        // it sends nothing. Otherwise it merely repeats an Accept, which is always safe.
         if (bytes < MAX_BYTES && acceptor.leads(own)) {
             CatchUp catchUp = new CatchUp(copy, own, event, context);
             inFlight.put(copy, catchUp);
@@ -118,6 +119,7 @@ final class LaggingOwners {
             over = true;
             inFlight.remove(copy);
             bytes -= sizeBytes;
+            // The owner has missed a later delta while this state was in flight, so it is still behind.
             if (missed.isAbove(sent)) {
                 missed(copy.key, copy.owner, missed, event, context);
             }

@@ -68,9 +68,7 @@ public final class LocalProposer implements Proposer {
      */
     private final Map<Key, List<StrongCommand>> parked = new HashMap<>();
 
-    /**
-     * @param acceptor casts this node's own votes, which a proposer always gets before it asks others
-     */
+    /** @param acceptor casts this node's own votes, which a proposer always gets before it asks others */
     public LocalProposer(Acceptor acceptor, LoopPartitions loopPartitions, long heapBytes) {
         this.memory = new LargeRounds(heapBytes, loopPartitions.loops());
         this.pacedWrites = new PacedWrites(this, loopPartitions);
@@ -81,7 +79,9 @@ public final class LocalProposer implements Proposer {
     @Override
     public @Nullable Version versionAtRest(VersionSet state, long wallMillis) {
         Version version = StrongKeyMachine.versionOf(state);
-        // Clocks differ, so an expired value must be deleted before a client hears that it is gone.
+        // If the value has expired by this node's clock, a node whose clock is behind could still return it after a
+        // client has heard that it is gone. So a round must delete it first. A round must also settle a proposal in
+        // progress, and adopt a value that no proposer has written.
         boolean needsRound = !Register.of(state).isAtRest()
                 || Register.hasPlainValue(state)
                 || version.content().isExpired(wallMillis);
@@ -287,14 +287,21 @@ public final class LocalProposer implements Proposer {
                 Failure.DATA_LOST, Admission.lost(request.partition(), "its strong keys can't be used"));
     }
 
-    /** A new round would fail too, but only a command that is refused before its round goes on to another owner. */
+    /**
+     * Refuses a command if this node can't read its own state of the key. A new round would fail for the same reason,
+     * but only a command that is refused before its round goes on to another owner.
+     */
     private PutOutcome.@Nullable Failed refusalIfUnreadable(CommandRequest request, NodeId self) {
         return rounds.containsKey(request.key()) || acceptor.canRead(request.partition(), request.key())
                 ? null
                 : abstention(ReplicaStatus.STORAGE_BROKEN, self);
     }
 
-    /** Full owners promise ballots but accept no values, so a round would leave the outcome of a put unknown. */
+    /**
+     * Refuses a write that needs space if this node's disk is full, or so many others that no majority is left. Full
+     * owners still promise ballots, but accept no values. So a round would get as far as its Accept, and leave the
+     * outcome unknown.
+     */
     private static PutOutcome.@Nullable Failed refusalIfFull(
             CommandRequest request, ClusterView view, CoordinatorContext context) {
         if (!context.local().isWritable()) {

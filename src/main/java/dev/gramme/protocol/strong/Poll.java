@@ -103,8 +103,8 @@ final class Poll {
     }
 
     /**
-     * Asks the silent owners again. Of a large state it sends only the digest, as they mostly have it and are just
-     * slow.
+     * Asks the silent owners again. They mostly have the first request and are just slow, so a large state is only
+     * named by its digest.
      */
     void repeat(long deadlineNanos, EventContext event) {
         send(

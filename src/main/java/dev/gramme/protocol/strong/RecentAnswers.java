@@ -64,7 +64,8 @@ final class RecentAnswers {
                 (answer.bytes.isEmpty() ? fingerprints : answers).add(answer);
             }
         } catch (MalformedException alteredByFault) {
-            // The key stays usable: its requests still act once.
+            // A fault has damaged the stored answers. Throwing would make the key unusable, so drop them. Retries then
+            // lack their results, but the key still remembers the requests, and none acts twice.
             answers.clear();
         }
     }
@@ -126,7 +127,8 @@ final class RecentAnswers {
         while (size > MAX_BYTES) {
             Answer oldest = answers.removeFirst();
             size -= HEAD_BYTES + oldest.bytes.size();
-            // A bare expiry is not worth a fingerprint, which would double the answers of a busy lease.
+            // An evicted answer leaves a fingerprint, unless it is only the 8 bytes of an expiry. A lease that is
+            // renewed often has many of those, and their fingerprints would double the size of its answers.
             if (isItem || oldest.bytes.size() > Long.BYTES) {
                 fingerprints.add(oldest.asFingerprint());
             }

@@ -69,7 +69,7 @@ final class RecentRequests {
         int size = all.length / ENTRY_BYTES;
         int first = RecentAnswers.rowsIn(all);
         this.answers = new RecentAnswers(all, first, window);
-        // Skip the expired entries.
+        // Skip the expired entries. The latest ones last for a day, and all others only for the short window.
         while (first < size
                 && ageSeconds(all, first)
                         > (size - first > window.strongRequests() ? window.strongSeconds() : DAY_SECONDS)) {
@@ -80,8 +80,9 @@ final class RecentRequests {
     }
 
     /**
-     * Returns the absolute age. Entries expire from the front, so one from a clock that was far ahead must count as old
-     * too, or it would keep all later ones.
+     * Returns the age of an entry, or how far it lies in the future. A proposer whose clock was far ahead may have
+     * written it. Entries expire from the front, so unless it counted as old, it would keep all later ones from
+     * expiring.
      */
     private int ageSeconds(byte[] all, int index) {
         return Math.abs(

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>Prepare: ask the owners for their promises and states. This is left out if this node made the last proposal,
- *       because the promises for that one still hold, and if it has a {@linkplain HistoryLeases lease}.
+ *       whose promises still hold, and also has a {@linkplain HistoryLeases lease}.
  *   <li>Accept: carry out the waiting commands on the latest of those states, and ask the owners to accept the result.
  *       Of a large state, only a delta is sent. An owner that lacks its base says so, and gets the whole state.
  *   <li>Answer the clients. Commands that have come in the meantime get the next round.
@@ -135,7 +135,9 @@ final class Round extends Operation {
         outcomes.clear();
         timers.cancel();
         if (highest.isAbove(Ballot.NONE)) {
-            // The rival may be carrying out hedges of these very commands.
+            // Another proposer has outbid this one, perhaps because a sender gave up waiting and sent it the same
+            // commands. Proposing them again would only outbid that proposer in turn. So hand back the commands whose
+            // offers have ended.
             commands.forEach(command -> command.declineIfOfferEnded(event));
             if (endIfUnwanted(event)) {
                 return;
@@ -156,8 +158,9 @@ final class Round extends Operation {
         }
         VersionSet own = ownVote.state();
         Register register = Register.of(own);
-        // This node "leads" if it has proposed the state that it holds, and has promised no rival anything since. Then
-        // the owners' promises still hold, and it skips the Prepare.
+        // This node "leads" if it has proposed the state that it holds, and has promised no rival anything since. The
+        // owners' promises then still hold, so it skips the Prepare. It can't if an owner has reported a higher ballot,
+        // or if its lease has run out, because it may have missed the beginning of a history.
         if (acceptor.leads(own)
                 && !highest.isAbove(register.accepted())
                 && proposer.historyLeases().covers(key, event.nanos())) {
@@ -193,7 +196,9 @@ final class Round extends Operation {
         // Answer the commands whose deadlines have passed, as after a long GC pause, so that they are not proposed.
         List.copyOf(commands).forEach(command -> command.wake(event));
         if (phase == Phase.PREPARING) {
-            // If a hedge has won, the transaction may be over, and its late lock would block the key until the sweep.
+            // The Prepare may have taken so long that the sender has got its lock from another proposer, and has
+            // finished the transaction. Locking the key again would block it until the sweep finds the lock. So hand
+            // back the lock requests whose offers have ended.
             commands.stream()
                     .filter(command -> command.request().action() instanceof Action.Lock)
                     .forEach(lock -> lock.declineIfOfferEnded(event));
@@ -213,7 +218,8 @@ final class Round extends Operation {
                 && !machine.isFull()
                 && commands.get(outcomes.size()).isCoveredByLease()) {
             StrongCommand next = commands.get(outcomes.size());
-            // If the write can wait, awaitsTrim hands it back to the LocalProposer until the key is trimmed.
+            // The key holds too many changes that its history has not published yet. If the write can wait, awaitsTrim
+            // parks it at the LocalProposer until they are trimmed.
             if (machine.isCrowded() && next.awaitsTrim(event)) {
                 commands.remove(outcomes.size());
             } else {
@@ -393,7 +399,8 @@ final class Round extends Operation {
      */
     private void advance(EventContext event) {
         Poll asked = Objects.requireNonNull(poll);
-        // With another actor, this node may have lost its own vote, and then the poll must not be decided.
+        // The actor changes when this node may have lost data. If that has happened during the poll, its own vote may
+        // be gone, and the poll must not be decided.
         boolean hasOwnVote = asked.ballot().actor() == acceptor.actor();
         // Whether the poll needs a step: it is won or lost, or the silent owners are to be asked again.
         boolean isDue = asked.isWon() || asked.isLost() || timers.isRepeatDue(event);
@@ -412,7 +419,6 @@ final class Round extends Operation {
             timers.skipPause(event);
         } else if (asked.isWon()) {
             reportProgress(event);
-            // The Prepare is won, so the Accept follows.
             propose(asked.majority(), asked.ballot().next(), asked.latest(), event);
         } else if (asked.isLost() && !timers.mayRetryLostPoll()) {
             event.out().count(MetricEvent.PUT_QUORUM_FAILED);
@@ -421,7 +427,8 @@ final class Round extends Operation {
             closePoll(Phase.PAUSED);
             timers.pauseAfterLostPoll(event);
         } else if (!timers.isPausing() && asked.outbidBy().isAbove(Ballot.NONE)) {
-            // The other owners may still be enough, so the poll stays open during the pause.
+            // An owner has promised a rival a higher ballot. The remaining owners may still make a majority, so the
+            // poll stays open during the pause.
             outbid(asked.outbidBy(), event);
         } else if (isDue) {
             timers.scheduleRepeat(event);
@@ -450,7 +457,7 @@ final class Round extends Operation {
         for (int i = 0; i < answers.size(); i++) {
             commands.get(i).answer(answers.get(i), event);
         }
-        // A lingering round holds no values.
+        // The round may linger for late votes, but its memory is no longer reserved. So let go of the values.
         commands.clear();
         outcomes.clear();
     }
@@ -495,6 +502,10 @@ final class Round extends Operation {
         }
     }
 
+    /**
+     * The other owners have voted long ago, but this node's own vote is still not on its disk. No poll can be won
+     * without it, so the commands go to another owner, if the budget for hedges allows.
+     */
     private void resign(EventContext event) {
         timers.scheduleResign(event);
         if (context.hedging().mayHedge(context.self(), timers.openedNanos(), event.nanos())) {

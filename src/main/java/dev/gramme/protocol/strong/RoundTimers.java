@@ -160,8 +160,9 @@ final class RoundTimers {
 
     /** Pauses for a time that differs among proposers, and grows while they keep getting in each other's way. */
     void pauseForRival(long roundId, EventContext event) {
-        // The rival's round has two polls, each of which waits for the disk and for another owner.
-        // A stall of this node's disk says nothing about the rival's.
+        // Give the rival time to finish two polls, each of which waits for its disk and for another owner. This node's
+        // own votes serve as the estimate. But its disk may have stalled while the rival's has not, so the estimate
+        // stays between once and twice the latency of the other owners' votes.
         long othersNanos = otherVotes.meanNanos();
         long ownNanos = voteLatency.recentNanos(event.nanos());
         long rivalNanos = 2 * (othersNanos == 0 ? ownNanos : Math.clamp(ownNanos, othersNanos, 2 * othersNanos));

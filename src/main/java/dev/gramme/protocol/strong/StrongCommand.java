@@ -53,15 +53,20 @@ final class StrongCommand extends Operation {
     /** The earliest time for the next {@link #reportProgress}. Most commands are answered before the first. */
     private long reportNanos;
 
-    /** False if this node is the last resort. It then gives the command up only if its disk has stalled. */
+    /**
+     * Whether this node may hand the command to another owner as soon as its own disk is slow. False if it is the last
+     * resort, as when the command has come back from other owners. It then gives the command up only if its disk stalls
+     * for the whole replica timeout.
+     */
     private final boolean mayMoveAtOnce;
 
     /** When this node received the command. It may have forwarded it to others before it took it itself. */
     private final long beganNanos;
 
     /**
-     * Halfway through an offer, its sender hears that this node is alive. A rival would not help with a lock, a busy
-     * key or an overload, and if this node's disk is to blame, it resigns by itself.
+     * When to send a report of progress for an offer, halfway to its end, so that the sender does not hedge. The
+     * command may be waiting for a lock, a busy key or an overloaded cluster, and a second proposer would only compete
+     * with this one. If this node's disk is to blame, it resigns by itself.
      */
     private long reassureNanos = NEVER;
 
@@ -87,7 +92,8 @@ final class StrongCommand extends Operation {
         this.arrivedNanos = event.nanos();
         this.dateMillis = dated == null ? event.now().wallMillis() : dateOf(dated, request.replyTarget(), event);
         this.patientUntilNanos = event.nanosIn(waitMillis());
-        // The wait for a change stream ends while the write is still fresh.
+        // If the bucket's history is behind, the write may wait for it. That must end while the write is still fresh,
+        // because a busy key does not apply one that it may have forgotten.
         this.waitsForHistoryUntilNanos = Math.min(
                 event.nanosIn(event.cluster().retryWindow().freshMillis() * 4L / 5),
                 event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
@@ -185,7 +191,8 @@ final class StrongCommand extends Operation {
     }
 
     PutOutcome carryOut(StrongKeyMachine machine, EventContext event) {
-        // After a purge since the restore began, it could bring back a value whose tombstone is gone.
+        // Tombstones have been purged since the restore began. The backup may hold a value whose tombstone is now gone,
+        // and restoring it would undo the delete.
         if (request.action() instanceof Action.Restore restore
                 && restore.fence().isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             return new PutOutcome.Failed(Failure.UNAVAILABLE, "tombstones were purged since the restore began");
@@ -227,6 +234,11 @@ final class StrongCommand extends Operation {
         }
     }
 
+    /**
+     * Whether the command may go to another proposer now. If this node is the last resort, or may be the only one to
+     * know the command's result, it first waits for the whole replica timeout. A sender with an older version can't
+     * take a command back at all.
+     */
     private boolean mayMove(EventContext event) {
         boolean isUnderstood = !(request.replyTarget() instanceof ReplyTarget.Peer sender)
                 || event.cluster().view().understands(sender.node(), Formats.OFFERS);

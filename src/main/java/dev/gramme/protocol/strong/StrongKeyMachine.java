@@ -101,7 +101,8 @@ public final class StrongKeyMachine {
         this.lock = Register.of(latest).lock();
         this.unsent = new UnsentChanges(latest, bucket);
         if (latest.register() != null && Register.hasPlainValue(latest)) {
-            // This proposal adopts a stray write, which a history must show like any other.
+            // The key's value was written by a node that took the bucket for a plain one, and this proposal adopts it.
+            // A history must show that write like any other, so record it as a change from no value.
             Version stray = current;
             current = versionOf(VersionSet.EMPTY);
             change(stray, /* isExpiry= */ false);
@@ -200,7 +201,11 @@ public final class StrongKeyMachine {
         };
     }
 
-    /** Background deletes are backdated. If the version that one deletes is still here, no copy of it has acted. */
+    /**
+     * Whether a command may be applied although it is so old that the key may have forgotten an earlier copy of it.
+     * Locks, releases, trims and restores are safe to repeat. A background delete may look old only because it is
+     * backdated. If the version that it deletes is still the current one, no copy of it has acted.
+     */
     private boolean isSafeWhenLate(PutCommand command) {
         if (command.action() instanceof Action.Put put && put.content().tombstone()) {
             return hasValue()
@@ -282,7 +287,9 @@ public final class StrongKeyMachine {
             change(RestoredVersions.restored(versionOf(restore.state()), current), /* isExpiry= */ false);
             RecentRequests restored = new RecentRequests(backedUp.requests(), window, wallMillis);
             if (hasHigherBallot && !restore.isForeign()) {
-                // Requests that only the lower ballot has were in a proposal that lost, so their retries must act.
+                // The backup has a later state of this very register. Requests that only the current state remembers
+                // were then in a proposal that lost. Keeping them would make their retries report a success without
+                // acting, so forget them.
                 requests = restored;
                 accepted = backedUp.accepted();
             } else {
@@ -420,7 +427,8 @@ public final class StrongKeyMachine {
                 answer,
                 answer);
         if (!hasValue()) {
-            // Tombstones are purged by age, together with the remembered requests. So date this one to now.
+            // The key has no value, so the refusal is remembered with a tombstone. If that is old, a purge could soon
+            // remove both, and a late copy of the request could succeed. So date the tombstone to now.
             current = new Version(
                     current.dot(),
                     Math.max(current.time(), HybridLogicalClock.firstOf(wallMillis)),

@@ -187,7 +187,8 @@ final class StrongRead extends Operation {
     private boolean findChanges(Action.Trim trim, EventContext event) {
         UnsentChanges unsent =
                 new UnsentChanges(own, event.cluster().bucket(request.key().bucket()));
-        // The encoding differs if a stream has begun or ended since, which the owners must agree on.
+        // If a stream has begun or ended since the state was written, its changes now have another encoding. The owners
+        // must first agree on that in a round.
         if (!acceptor.leads(own) || !unsent.encode().equals(Register.of(own).changes())) {
             return false;
         }
@@ -211,7 +212,8 @@ final class StrongRead extends Operation {
         while (!candidates.isEmpty() && !mayAgree()) {
             askNext(event);
         }
-        // With another actor, this node may have lost its own state since.
+        // Too few owners can still agree, or this node has a new actor and so may have lost the state that it compared.
+        // Either way, only a round can answer.
         if (!mayAgree() || actor != acceptor.actor()) {
             fallBackToRound(event);
         } else if (agreeing.contains(context.self()) && majority.isReachedBy(agreeing::contains)) {
@@ -300,10 +302,14 @@ final class StrongRead extends Operation {
         NodeId silent = waiting.getLast();
         boolean isOverdue = event.nanos() - beganNanos >= Hedging.MIN_PATIENCE_NANOS;
         if (isOverdue && (hasDissent || silent.equals(context.self())) && !isOvertaken) {
-            // Without this, the reads of a busy key would use up the budget of hedges.
+            // The read is stuck on one silent owner, because the others disagree or because it is this node. On a busy
+            // key that happens to many reads, whose hedges would use up the budget. So count the owner as overtaken:
+            // once it is known to be slow, hedges past it are free.
             isOvertaken = true;
             context.hedging().overtaken(silent, event.nanos());
         }
+        // If this node's own state is not durable yet, further owners can't help, because the majority must include
+        // this node. So a get that began here is handed to another owner.
         if (silent.equals(context.self())) {
             if (isOverdue && request.replyTarget() instanceof ReplyTarget.Reader && mayHedge(silent, event)) {
                 over = true;

@@ -6,8 +6,18 @@
  * Round} proposes, {@code Acceptor} votes, and {@code StrongRead} reads. {@code LocalProposer} is the entry point for
  * the coordinator. The tests' package {@code strong.model} shows that none of the rules can be left out.
  *
- * <p>The script {@code src/test/resources/scripts/strong-write-with-rival.txt} shows two proposers that compete for a
- * key, message by message.
+ * <p>For example, n1, n2 and n3 own a seat, and Alice books it if it is free:
+ *
+ * <ol>
+ *   <li>n1 promises its own ballot 1, and asks the others to do the same. n2 does, which makes a majority.
+ *   <li>Their latest state says "free". So n1 accepts "Alice" itself, and asks the others to accept it. When n2 has
+ *       done so, n1 answers Alice.
+ *   <li>n1 crashes before n3 has heard anything, and Bob's booking goes to n3, which prepares ballot 2. Its majority
+ *       includes n2, whose promise comes with "Alice". So Bob's condition fails.
+ * </ol>
+ *
+ * <p>The script {@code src/test/resources/scripts/strong-write-with-rival.txt} shows two competing proposers, message
+ * by message.
  *
  * <h2>One register for each key</h2>
  *
@@ -26,8 +36,8 @@
  * itself, holds the same state, and has promised nothing higher, that is the answer. Otherwise the read goes to the
  * proposer, as a write that changes nothing. A listing compares a whole page of states in this way.
  *
- * <p>The state remembers its {@linkplain RecentRequests recent requests}, also those that it has
- * refused. So a request that two owners carry out, or that a client repeats, has one result.
+ * <p>The state remembers its {@linkplain RecentRequests recent requests}, including those that it has refused. So a
+ * request that two owners carry out, or that a client repeats, has one result.
  *
  * <p>A busy key remembers a request for 15 seconds, but deadlines are longer and processes pause. So a write carries
  * its date, and a proposer applies it only if the key can't have forgotten a copy since then.
@@ -54,9 +64,10 @@
  *
  * <h2>Members that have missed a change of the bucket</h2>
  *
- * <p>A member that takes a strong bucket for a plain one gets no help from the others, and what it writes alone is a
- * {@linkplain dev.gramme.protocol.replica.StrayWrites stray write}. {@link HistoryLeases} keep one that has missed the
- * beginning of a history from proposing.
+ * <p>A member may not have heard that a bucket has become strong. The others refuse its plain writes, and one that it
+ * stores alone is a {@linkplain dev.gramme.protocol.replica.StrayWrites stray write}. A member may also have missed the
+ * beginning of a <em>history</em>, the change stream with every write to a bucket. {@link HistoryLeases} keep it from
+ * proposing writes that the stream would lack.
  *
  * <h2>Lost disks</h2>
  *
@@ -89,8 +100,9 @@
  * the new owners alone. It may also have lost votes with its disk, so it copies from all old owners, among which the
  * proposers are. An owner votes only for a node that it knows as an owner too, and that knows its newest ring.
  *
- * <p>If the change may have ended elsewhere, the new owners may have decided alone. An owner that loses its data then
- * stays incomplete until the change has ended for it too, and is filled by the new owners.
+ * <p>An owner may lose its data so late in a change that other nodes have ended it, and the new owners have decided
+ * writes alone. The old owners lack those writes. So it stays incomplete until the change has ended for it too, and is
+ * then filled by the new owners.
  *
  * <h2>What is not covered</h2>
  *

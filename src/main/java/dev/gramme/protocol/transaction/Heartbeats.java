@@ -23,8 +23,8 @@ import java.util.stream.Collectors;
  * each node regularly sends all members the list of its long-running attempts. A lock or a transaction record is
  * <em>covered</em> while such a list names it, or this node works on it.
  *
- * <p>A heartbeat only saves others the work. It is no lease: it grants no right, and safety does not depend on it. It
- * lapses unless it is renewed.
+ * <p>A heartbeat only saves others the work. It is not a lease, and safety does not depend on it. It lapses unless it
+ * is renewed.
  */
 final class Heartbeats {
     /** A coordinator's first announcement also waits this long, so most transactions end without one. */
@@ -122,7 +122,8 @@ final class Heartbeats {
 
     private boolean hasLapsed(NodeId sender, Heard last) {
         ClusterView view = node.view();
-        // The sender is up, and has not restarted since, which would have ended its work.
+        // The heartbeat may only be late because its sender is busy. If that node is up and has not restarted, it is
+        // probably still at work, and taking over would only add load. So it gets extra time.
         boolean isTrusted = view.isReadable(sender) && view.bootId(sender) == last.bootId;
         return node.hasPassed(last.lapseNanos + (isTrusted ? BUSY_MILLIS * EventContext.NANOS_PER_MILLI : 0));
     }

@@ -133,11 +133,12 @@ final class Locking {
         if (obstacle == null) {
             lock(keys.next());
         } else if (TransactionClient.isRefused(obstacle, Failure.LOCKED)) {
-            // Give up if one of these releases fails. It could still arrive later, and drop a lock that this attempt
-            // has taken again.
+            // Another transaction holds a key. Waiting for it while holding later keys could deadlock, so release those
+            // first. If a release fails, give up: it could still arrive later, and drop a lock that this attempt has
+            // taken again.
             untilDeadline.drop(tooEarly, keys::oldBytes, this::waitForNextKey, this::failAfter);
         } else {
-            // If this fails, the keys' replicas find the abandoned locks later, and have them removed.
+            // A lock request has failed, so the attempt ends. If these releases fail too, the sweep finds the locks.
             beyondDeadline.drop(tooEarly, keys::oldBytes, () -> {}, failed -> {});
             failAfter(obstacle);
         }
@@ -166,7 +167,10 @@ final class Locking {
         return memory.tryResize(keys.memoryBytes());
     }
 
-    /** A value can only have changed since its lock if the attempt was aborted, and then its decision fails. */
+    /**
+     * Reads the locked keys with ordinary gets. If a recovery has aborted the attempt and dropped its locks, they may
+     * find later values. That does no harm, because such an attempt can't commit.
+     */
     private void sendReads() {
         List<PutOutcome> failures = new ArrayList<>();
         FanOut.all(

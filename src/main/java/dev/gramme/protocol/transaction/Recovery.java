@@ -100,6 +100,7 @@ final class Recovery {
      */
     void report(LockedKey locked, long turnMillis) {
         if (!heartbeats.cover(locked) || state == State.WORKING) {
+            // This is the first overdue lock. Wait for this node's turn, unless a longer backoff is running already.
             if (reported.isEmpty() && pauses.isDue(node.nanosIn(turnMillis))) {
                 pauses.pause(turnMillis, node.now().nanos());
             }
@@ -118,7 +119,8 @@ final class Recovery {
             return;
         }
         reported.removeIf(heartbeats::cover);
-        // If another node has taken over, keep the progress so far, because that node may fail too.
+        // Some releases have succeeded here, and another node has since taken over. It may fail too, so keep this
+        // recovery and its progress while that node's heartbeats arrive.
         if (!released.isEmpty() && heartbeats.coverRecord(name)) {
             forgetNanos = node.nanosIn(FORGET_MILLIS);
         }
@@ -165,7 +167,8 @@ final class Recovery {
             node.count(MetricEvent.TRANSACTION_ABORTED);
             dropLocks();
         } else {
-            // The coordinator may have decided just now.
+            // The abort has failed, perhaps because the coordinator has just committed. Dropping the locks would then
+            // lose its writes, so leave them, and read the record again in the next try.
             failed(outcome);
         }
     }
@@ -182,7 +185,8 @@ final class Recovery {
     private void dropLocks() {
         forgetRecord();
         reported.removeIf(each -> released.contains(each.lock().dot()));
-        // The sweep reports a lock again if this fails, or if one owner has missed its release.
+        // Forget the locks before they are dropped. If that fails, or an owner misses its release, the sweep reports
+        // them again.
         judged.forEach(reported::remove);
         List<TransactionRecord.Release> drops = judged.stream()
                 .filter(each -> !TransactionRecord.isAt(each.key())
@@ -205,9 +209,11 @@ final class Recovery {
         long nowNanos = node.now().nanos();
         pauses.failed(nowNanos);
         forgetNanos = node.nanosIn(FORGET_MILLIS);
-        // The size of a record is unknown until it has arrived, so a try that ran out of time gets more.
+        // The try may have timed out on a large record, whose size is unknown until it has arrived. With the same
+        // timeout every try would, so the next one gets twice the time that this one took.
         timeoutMillis = Math.max(
                 RequestOptions.DEFAULT_TIMEOUT_MILLIS, 2 * (nowNanos - beganNanos) / EventContext.NANOS_PER_MILLI);
+        // Keep a decided record for the next try, unless its memory would stop other recoveries from starting.
         if (decided == null || memory.crowdsOut(Transaction.MAX_BYTES)) {
             forgetRecord();
         }

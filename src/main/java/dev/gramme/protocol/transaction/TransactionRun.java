@@ -200,6 +200,7 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
                 || heartbeats.coverRecord(transaction.name())) {
             pollEarlierLater();
         } else {
+            // The earlier request has committed, and no node is writing its values. Finish it here.
             heartbeat = heartbeats.forCoordinator(
                     transaction.name(), stored.record().attempt());
             finish(stored, stored.record().outcomes());
@@ -241,10 +242,12 @@ final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
                             record, written.dot(), written.time(), transaction.rememberedMillis(), result.record()),
                     result.outcomes());
         } else if (TransactionClient.isRefused(outcome, Failure.CONDITION_FAILED)) {
-            // The record's key may have forgotten that an earlier copy of this write has succeeded.
+            // The record is no longer the open one. Either a recovery has aborted the attempt, or an earlier copy of
+            // this very write has succeeded and the key has forgotten it. Only the record can tell which.
             beyondDeadline.read(record, stored -> foundAfterRefusal(stored, result.outcomes()), this::leaveToOwners);
         } else {
-            // The locks must stay, because the decision may still appear.
+            // The commit has no definite outcome, and may still take effect. Dropping the locks now would lose its
+            // writes, so they stay for the recovery.
             leaveToOwners(outcome);
         }
     }

@@ -148,6 +148,8 @@ public final class Transactions {
         Optional<Objection> objection = node.view().objectionTo("a transaction", Formats.TRANSACTIONS);
         Now now = node.now();
         Transaction dated = withExpiries(transaction, buckets, now);
+        // If the machine's clock has jumped forward, a time to live counts from the later time. A lease could then
+        // outlast its holder by the whole jump, so such a transaction is refused.
         boolean mayExpireLate =
                 now.trust() == Now.Trust.JUMPED && !expiriesOf(dated).equals(expiriesOf(transaction));
         if (objection.isEmpty() && (!now.isConfirmed() || mayExpireLate)) {

@@ -24,11 +24,17 @@
  *
  * <p>Plain reads ignore locks. Two of them may see a part of a transaction, but only until it is answered.
  *
+ * <p>For example, a client asks n1 to move 10 from account A to account B. n1 opens the record, locks A and B, and
+ * decides: the record now holds both new balances. It releases A, and crashes. Two seconds later n2, an owner of B,
+ * reports the overdue lock to n3, the first owner of the record. n3 finds the decision, and sends both releases again,
+ * of which A's does nothing. Then it ends the record. Had n1 crashed before its decision, n3 would have deleted the
+ * open record and dropped the locks.
+ *
  * <h2>Recovery after a coordinator fails</h2>
  *
- * <p>Each owner watches the locks and unfinished records that it stores ({@link Sweep}). After two seconds it reports
- * them to the owners of the record. One of those reads the record ({@link Recovery}). It aborts an open one by a
- * conditional delete, and carries out the last two steps for a decided one. Only after that does it drop the locks.
+ * <p>Each owner watches the locks and unfinished records that it stores ({@link Sweep}), and reports overdue ones for a
+ * {@link Recovery}. That aborts an open record by a conditional delete, and carries out the last two steps for a
+ * decided one. Only then does it drop the reported locks.
  *
  * <p>That is safe for any number of nodes at once, but a decided record holds all new values. These rules keep the cost
  * to a small multiple of its size:
