@@ -228,7 +228,8 @@ public final class Admission {
         }
         nodes.removeIf(
                 node -> request.quorum() == Quorum.LOCAL && !cluster.sites().isNear(node));
-        // This node learns of its own full disk before the view does, but is asked again only once the view agrees.
+        // The view lags behind this node's own disk, both when that fills up and when it recovers. So this node counts
+        // as full if either of them says so.
         nodes.removeIf(node -> cluster.view().mayStore(node)
                 && (!node.equals(context.self()) || context.local().isWritable()));
         return nodes;

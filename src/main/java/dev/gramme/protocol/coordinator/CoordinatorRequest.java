@@ -90,9 +90,10 @@ public sealed interface CoordinatorRequest permits CommandRequest, PutRequest {
     }
 
     /**
-     * Whether the outcome is that in a deleted table, and its receiver would take it for one in a live table. A command
-     * that waits here while the news comes joins a round that the other owners admit. No transaction may commit with
-     * such a lock, because its retry would get the remembered success, and never write to the new table.
+     * Whether the DynamoDB table has been deleted, and the receiver would take the outcome for one in a live table. A
+     * command that was waiting here when this node heard of the deletion can still succeed, because it joins a new
+     * round, which the other owners admit. If a transaction committed with such a lock, its retry would get the
+     * remembered success, and never write to a new table of the same name.
      */
     private boolean isOvertakenByDeletion(ClusterState cluster) {
         return replyTarget() instanceof ReplyTarget.Peer peer
@@ -111,7 +112,9 @@ public sealed interface CoordinatorRequest permits CommandRequest, PutRequest {
     }
 
     private boolean knowsEarlierAttempt(Failure failure, LocalReplica local, EventContext event) {
-        // An overloaded node must refuse without a read. All other refusals were the same at the first attempt.
+        // A first attempt may have been written although its retry finds too few nodes or no disk space. The same goes
+        // for an overload, but an overloaded node must refuse without reading the key. All other refusals would have
+        // stopped the first attempt too.
         boolean isCausedByNodes = failure == Failure.UNAVAILABLE || failure == Failure.STORAGE_FULL;
         if (!isCausedByNodes || !(action() instanceof Action action)) {
             return false;

@@ -29,9 +29,7 @@ public final class IncompleteReplicas {
         reportedNanos.put(new Replica(node, partition), nowNanos);
     }
 
-    /**
-     * Moves incomplete owners behind all other owners. They stay before nodes that own nothing of the partition.
-     */
+    /** Moves incomplete owners behind all other owners. They stay before nodes that own nothing of the partition. */
     public List<NodeId> moveBack(List<NodeId> nodes, ClusterState cluster, int partition, long nowNanos) {
         if (reportedNanos.isEmpty()) {
             return nodes;

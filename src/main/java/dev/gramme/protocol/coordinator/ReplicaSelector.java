@@ -40,7 +40,8 @@ public final class ReplicaSelector {
      */
     public static List<NodeId> coordinators(CommandRequest request, EventContext event, CoordinatorContext context) {
         NodeId self = context.self();
-        // The records of a batch need the same coordinator, whichever of them are in memory.
+        // If this node's disk has stalled, it comes last. For a strong key, that is needed only if the key is not in
+        // memory. A plain put makes no such exception, or the records of a batch could get different coordinators.
         boolean avoidsDisk = request.isStrong()
                 ? context.ownDisk().isBypassed(request.key(), event.cluster())
                 : context.ownDisk().isStalled(request.key(), event.cluster());

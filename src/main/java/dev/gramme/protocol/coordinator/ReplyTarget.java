@@ -92,8 +92,8 @@ public sealed interface ReplyTarget {
     }
 
     /**
-     * A get of a strong key on which the replicas disagree. Only the key's proposer can settle that, and answers as it
-     * does for any command, so the outcome is converted.
+     * The requester of a get of a strong key. Such a get may have to go to the key's proposer, and so is answered like
+     * any other command. This converts that outcome into the outcome of a get.
      */
     record Reader(GetRequest.Requester requester) implements ReplyTarget {
         @Override

@@ -9,8 +9,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Keeps eventually consistent writes away from an owner that has just restarted. Until its actor is settled, it writes
- * as a provisional one, which would stay in the key's context permanently. It still comes before all fallbacks.
+ * Keeps an owner that has just restarted from coordinating eventually consistent writes. Until it has settled on an
+ * actor, it writes under a provisional one, which would stay in the context of each such key permanently. It still
+ * comes before all fallbacks.
  *
  * <p>A node can't see when another one has settled its actor, so it always waits for the whole period.
  */
@@ -53,7 +54,8 @@ public final class RestartedOwners {
         if (isOwnActorProvisional) {
             lastProvisionalNanos = event.nanos();
         } else if (event.nanos() != lastProvisionalNanos) {
-            // Another thread settles the actor, possibly between two records of a batch, which need one coordinator.
+            // This node's actor is settled, so it may coordinate again, but only from the next event on. Another thread
+            // settles the actor, possibly between two records of a batch, which need the same coordinator.
             avoidedUntilNanos.remove(self);
         }
         avoidedUntilNanos.values().removeIf(until -> until <= event.nanos());

@@ -6,23 +6,26 @@
  *
  * <p>{@code Coordinator}, in {@code dispatch}, starts each request as an {@link Operation}: a state machine that
  * follows the request from its first message to its last, like the state machine for each request in section 5 of the
- * paper. With N = 3 and R = W = 2:
+ * paper. Suppose that n1, n2 and n3 own a key, R = W = 2, and the client asks n4:
  *
  * <ul>
- *   <li><b>A put</b> is coordinated by an owner of the key. If the client has asked another node, a
- *       {@code ForwardedCommand} passes it on. The coordinator's {@code PutOperation} creates the new version, sends
- *       it to the two other owners, and answers when two nodes have stored it. If an owner is down or silent,
- *       {@code WritePlan} picks a fallback, which keeps the version as a hint.
- *   <li><b>A get</b> is coordinated by the node that the client has asked. Its {@code GetOperation} reads two replicas,
- *       asks a third if one of them is slow, returns the merged versions, and repairs stale replicas.
- *   <li><b>A listing</b> is answered page by page. A {@code ListOperation} merges the pages of two owners, and gets the
- *       keys on which they differ.
+ *   <li><b>A put</b> is coordinated by an owner, so n4 forwards it to n1. n1 creates the new version, sends it to n2
+ *       and n3, and answers when two nodes have stored it. If n3 is down or silent, a fallback keeps its copy as a
+ *       hint.
+ *   <li><b>A get</b> is coordinated by n4 itself. It reads n1 and n2, also asks n3 if one of them is slow, returns the
+ *       merged versions, and repairs stale replicas.
+ *   <li><b>A listing</b> is answered page by page. n4 merges the pages of n1 and n2, and gets the keys on which they
+ *       differ.
  * </ul>
  *
  * <p>This package has what the operations share. {@link Admission} decides whether a request may begin,
  * {@link QuorumRules} how many replies it needs, {@link ReplicaSelector} which nodes it asks, and {@code core.hedge}
  * when it asks more. {@link OperationTable} holds the operations in progress. Requests for strong buckets leave through
  * the {@link Proposer} port.
+ *
+ * <p>A <em>batch</em> is a client's request with several writes. Its puts of one key's <em>records</em> (values with a
+ * sort key) are separate operations, but a node must store them together. So they take each step in the same event, and
+ * limits and timeouts must treat them all alike.
  *
  * <p>Each data loop handles one event at a time and has its own coordinator. So nothing here needs a lock, and nothing
  * reads a clock or sends a message by itself: the time and the collector of effects come with each event

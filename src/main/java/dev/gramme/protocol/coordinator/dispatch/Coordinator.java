@@ -150,10 +150,12 @@ public final class Coordinator {
         long expiresMillis = dated.action().expiresMillis();
         ConflictPolicy policy = event.cluster().policy(dated.key());
         return switch (event.now().trust()) {
-            // If the clock is behind, such a write could be acknowledged and yet be lost, or look too old.
+            // The clock is not set or not checked yet, and may be far behind. A write that depends on its time could be
+            // acknowledged and yet expire at once, lose to an older write, or look too old to a strong key.
             case UNKNOWN ->
                 expiresMillis == 0 && policy != ConflictPolicy.LAST_WRITE_WINS && policy != ConflictPolicy.STRONG;
-            // A lease would outlast its holder by the whole jump.
+            // The machine's clock has jumped forward, and a time to live would count from the later time. In a strong
+            // bucket, a lease could then outlast its holder by the whole jump.
             case JUMPED -> expiresMillis == asked.action().expiresMillis() || policy != ConflictPolicy.STRONG;
             case UNCONFIRMED, CONFIRMED -> true;
         };

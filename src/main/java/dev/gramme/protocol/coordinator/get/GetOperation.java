@@ -192,7 +192,8 @@ public final class GetOperation extends Operation {
     }
 
     private void noteReply(ReadAttempt attempt, PurgeFence purgedFence, EventContext event) {
-        // The reply may tell of a purge that makes earlier answers too old to count.
+        // The replica may have purged tombstones since others answered. Their states could hold deleted values and no
+        // longer count, so further replicas must be asked.
         if (attempts.purged(purgedFence, event) && !isAnswered) {
             askUntilEnough(event);
         }
@@ -273,14 +274,19 @@ public final class GetOperation extends Operation {
         }
     }
 
-    /** A get that is already late may ask all owners, even if the budget is used up, unless all gets are that slow. */
+    /**
+     * Whether to ask the next candidate while another is silent. That normally draws on the budget for hedges. A get
+     * that is already late may ask an owner without it, unless all gets are that slow. A fallback is free if this node
+     * seems to be cut off.
+     */
     private boolean mayAskAnother(EventContext event) {
         ReadAttempt silent = attempts.lastSilent();
         if (silent == null) {
             return true;
         }
         if (replicas.isNextStalled(event)) {
-            // A hung disk fails at once, which clears the way to the fallbacks.
+            // The next candidate is this node, whose disk has stalled, so reading would block the loop. Once the disk
+            // counts as hung, the read fails at once instead, and the get can go on to the fallbacks.
             return context.ownDisk().isHung() && schedule.isFallbackTime(event.nanos());
         }
         if (!replicas.isNextOwner(event)) {
@@ -308,7 +314,8 @@ public final class GetOperation extends Operation {
 
     /** Answers the client if the get is decided, and finishes once it is answered and no replica is silent. */
     private void answerIfDecided(EventContext event) {
-        // Asking may read this node's own state, which may resolve further digests.
+        // If a digest has not become an answer that counts, another replica may be needed. That may be this node, whose
+        // state arrives at once and may match further digests, so repeat.
         while (replicas.resolveDigests(event) && !isAnswered) {
             askUntilEnough(event);
         }
@@ -318,6 +325,8 @@ public final class GetOperation extends Operation {
             }
         }
         Ring ring = event.cluster().view().ring();
+        // Nothing was found, but an owner's copy is damaged or unreadable. "Not found" could hide a lost value, so ask
+        // all other owners, and fail unless one of them has the key or an intact copy.
         if (!isAnswered && attempts.isAbsenceInDoubt(ring)) {
             replicas.askRemainingOwners(event);
         }

@@ -20,9 +20,7 @@ final class GetSchedule {
      */
     private final long fallbackNanos;
 
-    /**
-     * From this time on, the get asks another replica even if the ration of hedges ({@code HedgeBudget}) is used up.
-     */
+    /** From this time on, the get asks another owner even if the budget for hedges is used up. */
     private final long lateNanos;
 
     /** Until this time the get waits for owners, even if it has R answers. */
@@ -69,7 +67,6 @@ final class GetSchedule {
         }
     }
 
-    /** No replica is left to ask. */
     void disarmHedge() {
         hedgeNanos = Operation.NEVER;
     }

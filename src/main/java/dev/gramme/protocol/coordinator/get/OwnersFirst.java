@@ -32,7 +32,10 @@ final class OwnersFirst {
         this.missDeadlineNanos = missDeadlineNanos;
     }
 
-    /** A majority suffices because all owners of a new cluster are incomplete. */
+    /**
+     * Whether owners vouch for the result: a complete one has answered, or a majority of incomplete ones. All owners of
+     * a new cluster are incomplete, so none of its reads would be confirmed otherwise.
+     */
     boolean isConfirmed() {
         return count(ReadAttempt.State.COMPLETE) > 0 || 2 * count(ReadAttempt.State.INCOMPLETE) > owners.size();
     }
@@ -70,6 +73,7 @@ final class OwnersFirst {
         return count(ReadAttempt.State.COMPLETE) >= attempts.tracker().needed();
     }
 
+    /** Whether a fallback was asked, or no further answer is expected, so that the get may end without an owner. */
     private boolean isAnySubstituted() {
         for (int i = 0; i < attempts.all().size(); i++) {
             if (!owners.contains(attempts.all().get(i).node)) {

@@ -101,6 +101,8 @@ final class ReplicaReader {
             event.out().count(MetricEvent.FALLBACK_ASKED);
         }
         context.latency().sent(node);
+        // If the first replica's state is still to come, the other owners among the first R probably hold the same. So
+        // a digest suffices from those in this site.
         attempt.isAskedForDigest = next <= request.needed()
                 && next > 1
                 && attempts.all().getFirst().isWaiting()

@@ -187,6 +187,10 @@ final class ListOperation extends Operation {
         }
     }
 
+    /**
+     * Whether to ask this owner for the states of records instead of their digests. Normally only the first owner sends
+     * them. If it is silent and this request is a hedge, digests alone would leave every record to a get.
+     */
     private boolean sendsStates(NodeId node, ListCommand.Keys keys, EventContext event) {
         return keys.values()
                 && keys.range().hasRecords()
@@ -266,6 +270,7 @@ final class ListOperation extends Operation {
                 && !mayLackLostKeys();
     }
 
+    /** Whether an owner has certainly lost data, and no intact copy has answered that would have the lost keys. */
     private boolean mayLackLostKeys() {
         return isAnyDamaged && complete.isEmpty();
     }
@@ -274,7 +279,8 @@ final class ListOperation extends Operation {
     private void mergeFewerPagesOrFail(EventContext event) {
         List<ListReply> all = new ArrayList<>(complete);
         all.addAll(incomplete);
-        // An owner that builds its index can be asked soon, and may have keys that these pages lack.
+        // If an owner has refused because it is still building its index, it may have keys that these pages lack. It
+        // will soon be able to answer, so the client is told to try again.
         if (!strict && !all.isEmpty() && !isAnyBuildingIndex && !mayLackLostKeys()) {
             merge(all, event);
         } else if (isAnyBuildingIndex) {
@@ -315,6 +321,8 @@ final class ListOperation extends Operation {
         } else if (!hasEnoughPages() || !ListPlan.isStrong(sorted.keys(), event.cluster())) {
             answerUnreliable(event);
         } else if (next < candidates.size()) {
+            // The owners of a strong table hold different versions, so an item may be missing from their pages. The
+            // pages of all owners together have every item's position, so ask one more.
             ask(candidates.get(next++), event);
             mergeIfEnough(event);
         } else if (expectedPages(event) == 0) {
@@ -356,7 +364,8 @@ final class ListOperation extends Operation {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
             answerFailed(Failure.TIMEOUT, " owners answered before the deadline", event);
         } else if (hasEnoughPages() && event.nanos() >= wakeNanos()) {
-            // A sorted listing wants the pages of all owners, but does not wait for a slow one.
+            // R pages have arrived, but those of a sorted listing differ, and a further owner is slow. Give up rather
+            // than wait for it.
             answerUnreliable(event);
         } else if (event.nanos() >= askAgainNanos) {
             askAgain(event);

@@ -16,10 +16,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last step of a listing ({@link ListOperation}). By then several owners have each sent a page of key names, and
- * the pages are merged into one. This class gets those of its keys on which the owners differ, or all keys if the
- * client wants their values or the bucket is strong. A few gets run at a time, and keys that turn out to have no value
- * are left out.
+ * The last step of a listing. The owners' pages have been merged into one, and this class reads those of its keys on
+ * which they differ, or all keys if the client wants their values or the bucket is strong. {@link PageCompletion}
+ * answers a read from the page if it can, and otherwise with a get. A few reads run at a time, and keys that turn out
+ * to have no value are left out.
  *
  * <p>The page ends early if its values are large, if time runs short, or before the first key for which there is no
  * memory, or no room among the requests in flight. The client then continues with the next page.
@@ -132,7 +132,8 @@ final class ListedKeyReads {
     private void ended(int position, GetOutcome outcome) {
         inFlight--;
         switch (outcome) {
-            // The owner that listed the key has stopped answering.
+            // An owner has listed the key, but no owner has confirmed the get, which has found nothing. Leaving the key
+            // out could hide a value, so the page fails.
             case GetOutcome.Read read
             when !read.isConfirmed() && read.versions().isEmpty() -> failure = GetOutcome.UNCONFIRMED;
             case GetOutcome.Read read -> {

@@ -101,6 +101,7 @@ final class SortedPage {
         for (ListOutcome.Entry item : read.entries()) {
             Bytes json = Objects.requireNonNull(item.value()).latestValue();
             FullName position = ItemPositions.ofStored(item.name(), json, command.attribute());
+            // The item may have changed since its position was listed. If it now lies outside the page, leave it out.
             if (position != null
                     && range.contains(position)
                     && (end == null || range.order().compare(position, end) <= 0)) {

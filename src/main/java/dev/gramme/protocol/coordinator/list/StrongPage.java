@@ -49,6 +49,7 @@ final class StrongPage {
      * @param merged from a majority's steady pages, of which only this node's has states
      */
     KeyPage.ListedKey decide(KeyPage.ListedKey merged, long wallMillis) {
+        // If the actor has changed since the page began, this node may have lost the states that it compared.
         return actor == proposer.actor()
                         && merged.state() instanceof VersionSet state
                         && proposer.versionAtRest(state, wallMillis) instanceof Version version

@@ -174,6 +174,7 @@ public final class SurveyOperation extends Operation {
         }
         for (Request request : List.copyOf(inFlight)) {
             if (request.node.equals(from) && request.partitions.getFirst() == reply.first()) {
+                // This node may have answered its own request within the same event, which says nothing about latency.
                 if (event.nanos() > request.sentNanos) {
                     context.hedging().answered(kind, from, request.sentNanos, event);
                 }

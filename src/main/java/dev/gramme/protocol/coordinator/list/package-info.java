@@ -3,6 +3,9 @@
  * R owners, and {@code PageCompletion} gets the keys on which they differ. The states of a strong bucket are compared
  * at an owner ({@code StrongPage}, {@code ForwardedPage}). {@code SurveyOperation} lists many sparse partitions at
  * once.
+ *
+ * <p>For example, n4 asks the owners n1 and n2 for a page of names. n1 lists a, b and c, and n2 only a and c. Either n2
+ * has missed the write of b, or n1 has missed its delete. So n4 gets b, and leaves it out if it has no value.
  */
 @NullMarked
 package dev.gramme.protocol.coordinator.list;

@@ -106,7 +106,8 @@ final class ForwardCandidates {
     }
 
     boolean mayTry(NodeId candidate, EventContext event) {
-        // Proposing here would end the wait for the other owners, whose disks are faster.
+        // This node's disk is slow, and another owner still has the command. Proposing here would end the wait for that
+        // owner, which is likely to finish first.
         if (request.isStrong()
                 && candidate.equals(context.self())
                 && !silent.isEmpty()
@@ -141,7 +142,10 @@ final class ForwardCandidates {
                 : request;
     }
 
-    /** Tells the coordinator that has written the put of a later copy that is still silent. Nobody waits for that. */
+    /**
+     * Sends a reminder if the put was written by one coordinator while a later copy is still unanswered. That copy's
+     * version may turn up much later, so the winner must make the key remember the write. No reply is awaited.
+     */
     void remind(ForwardAttempt winner, EventContext event) {
         if (!silent.isEmpty() && silent.getFirst().sentNanos > winner.sentNanos && isRemembered(event)) {
             long id = event.nextId(request.key().bucket());
@@ -162,12 +166,13 @@ final class ForwardCandidates {
     }
 
     ForwardAttempt send(NodeId candidate, EventContext event) {
-        // A second request to the same node has an id of its own, or it would count as a duplicate.
+        // A candidate that has declined the put before would drop a message with the same id as a duplicate.
         boolean isRepeated = declined.contains(candidate);
         long id = isRepeated ? context.operations().furtherId(put, event) : put.id;
         ForwardAttempt attempt = new ForwardAttempt(candidate, id, rules, request.deadlineNanos(), event, context);
         ClusterView view = event.cluster().view();
-        // A burst delays a healthy proposer as one large value does, and a rival would multiply its traffic.
+        // If many strong writes are in flight to this proposer, they may delay even its report of progress. A hedge
+        // would then make a second proposer, and the two would outbid each other with whole states. So make no offer.
         boolean isInBurst = request.isStrong()
                 && context.latency().addProposedBytes(candidate, rules.proposedBytes()) > Offers.MAX_HEDGED_BYTES;
         boolean isOffer = isHedgeable && !isInBurst && !isRepeated && view.understands(candidate, Formats.OFFERS);
@@ -189,8 +194,9 @@ final class ForwardCandidates {
     }
 
     /**
-     * Leaves out a large document that was read, if the first candidate is an owner. Should it be behind, the next one
-     * gets all of it. That would split a batch, so its records stay whole.
+     * Leaves the large document that a change has read out of the command, if the first candidate is an owner, which
+     * normally has it. An owner that is behind refuses, and the next candidate gets the whole document. The records of
+     * a batch are always sent whole, because the owner might refuse only some of them.
      */
     private KeyCommand outlinedFor(NodeId candidate, KeyCommand command, ClusterView view) {
         return command instanceof PutCommand change

@@ -185,7 +185,8 @@ public final class ForwardedCommand extends Operation {
                     .propose(request, !candidates.silent().isEmpty() || indeterminate != null, event, context);
         }
 
-        // The table must not fill up between two records of a batch.
+        // The table of operations could fill up between two records of a batch, and refuse only some. They were all
+        // admitted when they arrived, so skip that check.
         return request.key().isRecord()
                 ? context.operations().admitted(() -> PutOperation.start(copy, event, context))
                 : PutOperation.start(copy, event, context);
@@ -219,7 +220,7 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    /** A large put is still advancing at {@code node} or on the way there, so the next candidate is tried later. */
+    /** The put is still on its way to {@code node}, or that node is working on it, so the next candidate can wait. */
     @Override
     public void progressed(NodeId node, EventContext event) {
         if (candidates.attemptAt(node) instanceof ForwardAttempt attempt) {
@@ -261,7 +262,8 @@ public final class ForwardedCommand extends Operation {
                 candidates.mayHaveActed();
                 failedAt(attempt, event);
             }
-            // The key remembers the refusal, so no other proposer carries the put out.
+            // The proposer has refused because of the command itself, as when its condition does not hold. Any other
+            // proposer would do the same, so this is the outcome, even if another copy is unanswered.
             case PutOutcome.Failed failed
             when request.isStrong() && failed.failure().isSameEverywhere() -> decide(failed, attempt, event);
             case PutOutcome.Failed failed -> {
@@ -271,7 +273,7 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    /** The client would take "this node" in a relayed refusal for the node that it has asked. */
+    /** Names the candidate in its refusal, because the client would take "this node" for the one that it asked. */
     private static PutOutcome.Failed attributed(PutOutcome.Failed failed, NodeId candidate) {
         // A final refusal is about the request, and may quote the client's data.
         return failed.failure().isFinal()
@@ -311,6 +313,8 @@ public final class ForwardedCommand extends Operation {
         if (reply.mayHaveActed()) {
             mayHaveActed(attempt.node + " has handed the write back");
         }
+        // The hedge is due, but the reply has arrived before its timer. Hedge first: if a second owner gets the put, it
+        // need not go back to the candidate that was late.
         if (phase == Phase.OFFERED && event.nanos() >= hedgeNanos) {
             hedge(event);
         }
@@ -329,7 +333,7 @@ public final class ForwardedCommand extends Operation {
     @Override
     public void undeliverable(NodeId to, EventContext event) {
         if (isUndecided() && candidates.attemptAt(to) instanceof ForwardAttempt attempt) {
-            // The refusal of a node that has answered says more.
+            // If one candidate has refused with a reason, and the next is unreachable, report the first reason.
             if (refusal.equals(UNREACHABLE)) {
                 refusal = new PutOutcome.Failed(Failure.UNAVAILABLE, to + " can't be reached");
             }
@@ -337,7 +341,10 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    /** Whether a change of zones has overtaken a local put, so that it may have reached another site's quorum only. */
+    /**
+     * Whether a change of zones has put the coordinator of a local put into another site than this node. It may then
+     * have counted the owners of that site, so its success does not show that a read in this site finds the write.
+     */
     private boolean hasChangedSites(NodeId coordinator, EventContext event) {
         Sites sites = event.cluster().sites();
         return request.quorum() == Quorum.LOCAL && sites.zones().containsKey(coordinator) && !sites.isNear(coordinator);
@@ -366,7 +373,7 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    /** The candidate will not write the put any more: tries the next one, if there is time. */
+    /** The candidate has refused, is unreachable, or does not know the outcome. Tries the next, if there is time. */
     private void failedAt(ForwardAttempt attempt, EventContext event) {
         stopWaitingFor(attempt);
         if (event.nanos() < request.deadlineNanos()) {
@@ -406,7 +413,11 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    /** Tries the next candidate, unless all nodes are slow. */
+    /**
+     * The last candidate has not answered in time. If all nodes are slow, a further coordinator would only add load, so
+     * the put keeps waiting unless the budget allows one. It needs no budget if this node seems to be cut off, or can
+     * store the put alone.
+     */
     private void timedOut(EventContext event) {
         ForwardAttempt last = candidates.silent().getLast();
         if (context.hedging().mayAskFallback(last.kind, !request.isStrong(), last.sentNanos, event.nanos())

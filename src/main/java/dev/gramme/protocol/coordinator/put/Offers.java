@@ -42,6 +42,7 @@ public final class Offers {
         if (request.returnsResult()) {
             return false;
         }
+        // Some member may run an older version, so the key can't recognise a late copy, which would become a sibling.
         if (cluster.policy(request.key()) == ConflictPolicy.SIBLINGS && !cluster.remembersResentWrites(request.key())) {
             return false;
         }
@@ -66,6 +67,10 @@ public final class Offers {
         return false;
     }
 
+    /**
+     * Returns the time by which to judge an offer. This node's clock may be behind, and would then accept an offer
+     * after the client has written something newer. So the time of the key's latest version counts too.
+     */
     private static long latestMillis(CommandRequest request, EventContext event, CoordinatorContext context) {
         ReadResult held =
                 request.isStrong() ? null : context.local().read(request.partition(), request.key(), event.cluster());

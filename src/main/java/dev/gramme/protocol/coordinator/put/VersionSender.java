@@ -49,7 +49,8 @@ final class VersionSender {
         this.put = put;
         this.key = key;
         this.state = version.state();
-        // A replica must store the records of a batch together, and could lack the bases of only some.
+        // A replica must store the records of a batch together. It might be able to apply only some of their deltas, so
+        // they are sent whole.
         this.delta = context.bundleSizes().mayBeInBatch(key) ? null : version.delta();
         this.strictRing = strictRing;
         this.context = context;
@@ -89,7 +90,7 @@ final class VersionSender {
         int millis = context.limits().replicaTimeoutMillis()
                 + event.cluster().sites().extraMillis(attempt.node);
         long idleMillis = RetryTimeout.millis(millis, key.isRecord() ? 0 : StateCodec.sizeHint(state));
-        // A fallback must still have time to answer.
+        // Wait longer under load, but leave half of the remaining time for a fallback.
         long halfLeftMillis = (put.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI / 2;
         long underLoadMillis = Math.min(
                 halfLeftMillis, context.hedging().usual(RequestKind.STORE).underLoadMillis(event.nanos()));
@@ -109,8 +110,9 @@ final class VersionSender {
     }
 
     /**
-     * Gives more time to a node that lags behind the quorum but keeps storing writes. It will get to this one too, and
-     * would then have to take the hint as well. Returns false if the node is late even by its own standard.
+     * Gives more time to a node that lags behind the quorum, but keeps storing writes. It will store this one too, so a
+     * hint would only make it take the same write twice. Returns false if the node is late even by its own recent
+     * latency.
      */
     private boolean extendTimer(WriteAttempt attempt, EventContext event) {
         if (key.isRecord() || StateCodec.sizeHint(state) > MAX_LINGERING_BYTES) {
@@ -131,7 +133,8 @@ final class VersionSender {
 
     /** Sends the state, and moves the attempt to {@code next}. Equal messages are reused, to be encoded only once. */
     void send(WriteAttempt attempt, State next, EventContext event) {
-        // Members that have ended the change accept only hints from a node that leaves, so it always names the owner.
+        // This node may be leaving the cluster. Members that have ended the ring change accept only hints from it, so
+        // it marks even an owner's own copy as a hint for that owner.
         boolean isLeaving =
                 !event.cluster().view().topology().latest().members().containsKey(self);
         NodeId hintFor = attempt.isHint || isLeaving ? attempt.owner : null;

@@ -13,10 +13,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Combines concurrent changes of one document into one version, much like a group commit. Each version is a whole copy
- * of the document that must be written and replicated. So while one is being replicated, further changes wait, and then
- * a single put carries out all of them. If a hundred clients increment a counter at once, that may take two versions
- * instead of a hundred.
+ * Implements {@link SharedVersions} with a queue for each document that is being replicated.
  *
  * <p>Only <i>shareable</i> requests take part: patches that do not depend on an earlier read. For each document:
  *

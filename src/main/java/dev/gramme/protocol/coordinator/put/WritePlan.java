@@ -132,7 +132,9 @@ public final class WritePlan {
         if (lacksSecondCopy()) {
             chooseSecondCopy(view::isWritable, view);
             if (attempts.stream().noneMatch(attempt -> mayHaveSecondCopy(attempt.node))) {
-                // A suspicion may be an old rumour. Only one suspect is asked, because each may cost a timeout.
+                // No node that is up can take the second copy. A suspect may well be healthy, as after a network
+                // partition has healed, so ask one rather than settle for a single copy. Ask only one, because each may
+                // cost a timeout.
                 chooseSecondCopy(view::mayStore, view);
             }
         }

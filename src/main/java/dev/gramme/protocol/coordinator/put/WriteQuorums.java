@@ -45,7 +45,7 @@ record WriteQuorums(int partition, Ring before, Ring after) {
         if (!isInTransition() || old.equals(newest.owners)) {
             return List.of(newest);
         }
-        // A cluster that grows may have had fewer owners than W.
+        // A growing cluster may have had fewer owners than W. No put could reach W of those, so all of them suffice.
         return List.of(new Places(old, Math.min(w.applyAsInt(before), old.size())), newest);
     }
 
