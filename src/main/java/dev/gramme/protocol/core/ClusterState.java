@@ -51,7 +51,8 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
     }
 
     /**
-     * Returns the status with which this node answers a read. A strict one must not count an unchecked disk.
+     * Returns the status with which this node answers a read. Until it has asked the other members whether its disk was
+     * rolled back, it may lack acknowledged writes. So it answers a strict read as incomplete, which does not count.
      *
      * @param strictRing see {@link #strictRing}; 0 for a sloppy read
      */

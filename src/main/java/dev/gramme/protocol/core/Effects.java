@@ -42,7 +42,6 @@ public interface Effects {
 
     DiskReads reads();
 
-    /** Counts an event. */
     void count(MetricEvent metricEvent);
 
     /** Reports that two copies of one version of {@code key} differ, so one of them was altered by a fault. */

@@ -45,17 +45,17 @@ public sealed interface Mutation {
      */
     record SetHint(int partition, Key key, NodeId owner, VersionSet state) implements KeyMutation {}
 
-    /** Removes a hint that was delivered. */
+    /** Removes a hint that was delivered, has expired, or was passed on to other nodes. */
     record DropHint(int partition, Key key, NodeId owner) implements KeyMutation {}
 
     /**
-     * Adds an update of an index entry to the outbox, in place of an earlier one.
+     * Adds an entry to the outbox, such as an update of an index, in place of an earlier one.
      *
      * @param partition of the value, not of the entry
      */
     record SetPendingUpdate(int partition, Key entry, VersionSet state) implements Mutation {}
 
-    /** Removes a delivered update from the outbox. */
+    /** Removes an entry from the outbox. */
     record DropPendingUpdate(int partition, Key entry) implements Mutation {}
 
     /** Removes all that this node holds of the partition as an owner, because it no longer owns it. Hints stay. */

@@ -8,8 +8,9 @@ import dev.gramme.protocol.codec.Formats;
 /**
  * Tells which requests come from a node that has missed the deletion of a DynamoDB table.
  *
- * <p>A node that knows a bucket to be retired sets a bit in the ids of its requests for that bucket and its indexes. An
- * id is chosen when an operation begins, so the bit is missing from all requests of one that began before the news.
+ * <p>The bucket of a deleted table is <em>retired</em>. A node that knows this sets a bit in the ids of its requests
+ * for that bucket and its indexes. An id is chosen when an operation begins, so the bit is missing from all requests of
+ * one that began before the news.
  */
 public final class RetiredBuckets {
     /** Lies above the other parts of an id. Older versions repeat it in their replies, and otherwise ignore it. */

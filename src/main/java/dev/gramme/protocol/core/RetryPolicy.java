@@ -5,7 +5,7 @@ import dev.gramme.model.request.PutOutcome;
 import java.util.function.Predicate;
 
 /**
- * Says when {@link InternalClient} repeats a write of the node's own work, such as a step of a transaction. The pause
+ * Says when {@link InternalClient} repeats a request of the node's own work, such as a step of a transaction. The pause
  * doubles with each retry.
  *
  * @param isRetried whether an outcome calls for another attempt

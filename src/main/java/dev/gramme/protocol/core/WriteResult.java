@@ -16,6 +16,7 @@ public sealed interface WriteResult {
 
     /**
      * The version is visible at this node, and will soon be durable.
+     *
      * @param state what this node holds of the key now
      * @param delta from what it held before; null unless this is a large document
      * @param dot the unique id of the version

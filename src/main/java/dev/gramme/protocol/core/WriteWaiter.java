@@ -2,9 +2,7 @@ package dev.gramme.protocol.core;
 
 import dev.gramme.protocol.message.ReplicaStatus;
 
-/**
- * A callback for the moment at which a write to this node's commit log is durable, or has failed.
- */
+/** A callback for the moment at which a write to this node's commit log is durable, or has failed. */
 public interface WriteWaiter {
     /**
      * The write has ended.

@@ -6,6 +6,11 @@
  * {@link ClusterState}, and the {@link Effects} through which they send messages and write to the disk. Interfaces that
  * are described as <i>ports</i> are implemented outside the package that uses them, so that the simulator and tests can
  * substitute their own.
+ *
+ * <p>For example, n2 receives a replica write from n1. Its state machine calls {@link Effects#persist}, and registers a
+ * {@link WriteWaiter} for the {@link WriteId} that it gets. When the event has been handled, the runtime appends the
+ * {@link Mutation} to the commit log. A later event reports that it is durable, and only then does the waiter ask for
+ * the acknowledgement to be sent to n1.
  */
 @NullMarked
 package dev.gramme.protocol.core;

@@ -144,7 +144,8 @@ public final class HintDelivery {
             deliverAll(counts, event);
             reassignAll(counts, event);
         }
-        // Expire hints last: those that were reassigned must be delivered first, or their number would keep growing.
+        // Expire hints last. An expired hint becomes hints for the other owners, and if expiry took the budget before
+        // their delivery, the number of hints would keep growing.
         for (NodeId id : expiries.order(counts.keySet())) {
             if (expiry.check(id, event)) {
                 expiries.took(id);
@@ -216,7 +217,8 @@ public final class HintDelivery {
     private void sendBatch(NodeId id, DeliveryState owner, List<Hints.Hint> selected, EventContext event) {
         boolean isHurried = expiry.isHurried(id);
         long maxBytes = isHurried ? MAX_BATCH_BYTES : context.budget().sliceBytes(MAX_BATCH_BYTES);
-        // Hints share their fsyncs, so a batch may cost a few slices. Other background work waits that long.
+        // While clients need the node, the budget limits the number of hints too. The hints of a batch share their
+        // fsyncs, so it may cost as much as four slices, for which other background work then waits.
         long maxHints = maxBytes < MAX_BATCH_BYTES ? 1 + 4 * maxBytes / HINT_COST_BYTES : selected.size();
         int taken = 0;
         boolean skipped = false;
@@ -235,6 +237,8 @@ public final class HintDelivery {
                 // This node's own copy can't be read now.
                 owner.failed = true;
             } else if (state.isEmpty() && mayRecover(hint.partition(), event)) {
+                // The hint points to this node's own copy, which it may have lost. Dropping the hint would leave the
+                // owner without the write, so keep it until the partition is rebuilt.
                 skipped = true;
             } else if (state.isEmpty()) {
                 // The hint points to a key of which this node has no state, so there is nothing to send.
@@ -245,7 +249,7 @@ public final class HintDelivery {
             }
         }
         if (taken > 0) {
-            // Hurried batches would use up the rate of all other background work.
+            // A hurried batch has ignored the budget. Charging for it would starve all other background work.
             if (!isHurried) {
                 context.budget().used(bytes + (long) taken * HINT_COST_BYTES, event.nanos());
             }
@@ -308,7 +312,6 @@ public final class HintDelivery {
         for (int looked = 0;
                 looked < partitionsOfLoop && selected.size() < owner.limit && bytes < MAX_BATCH_BYTES;
                 looked++) {
-            // With as many loops as partitions, the partition's number selects exactly its own hints.
             if (topology.owns(id, partition)) {
                 List<Hints.Hint> some =
                         context.hints().next(id, partition, owner.limit - selected.size(), MAX_BATCH_BYTES - bytes);

@@ -120,8 +120,9 @@ final class HintExpiry {
             event.out().count(MetricEvent.HINT_BOUND_MET);
         }
         absence.limitReached = isLimitReached;
-        // A node outside the ring may stop or join again soon, so the other owners get its hints before a limit is
-        // reached. But an owner that misses a single ping keeps its own.
+        // A node outside the ring may stop or join again soon, so it passes its hints to the other owners without
+        // waiting for a limit. It still waits OUTSIDE_MILLIS, so that one missed ping does not cost an owner its hints.
+        // A member expires hints only while its own disk takes writes.
         boolean isOutside = !event.cluster().view().serves(context.self());
         boolean mayExpire = isOutside
                 ? event.cluster().view().topology().target() == null
@@ -206,7 +207,8 @@ final class HintExpiry {
      * reassigned anyway, or if either ring would be left without the write.
      */
     private static List<NodeId> others(Topology topology, int partition, NodeId owner) {
-        // A hint for the owner's predecessor would be passed on to the owner again, and expire for ever.
+        // In a ring change, the absent owner may be taking another node's place. A hint that is delivered to that node
+        // is passed on to its successor, the absent owner, and would expire again without end. So leave that node out.
         List<NodeId> others = topology.owners(partition).stream()
                 .filter(other -> !other.equals(owner)
                         && !topology.successors(partition, other).contains(owner))

@@ -61,6 +61,8 @@ final class HintReassignment {
             // The hint stays, and is delivered again when it can be read.
             return;
         }
+        // The hint may have been dropped since it was sent, or a later put may have changed it or the copy that it
+        // points to. The owner lacks that put, so the hint must then stay.
         if (newest == null || newest.isEmpty() != pointer) {
             return;
         }
@@ -106,10 +108,9 @@ final class HintReassignment {
                     : loopPartitions.first();
             state.reassignPartition = loopPartitions.after(p);
             List<NodeId> recipients = topology.owns(owner, p) ? null : recipients(topology, p, owner);
-            // With as many loops as partitions, next() selects exactly the hints of partition p. This only peeks at
-            // one.
+            // Peek at one hint, to see whether the partition has any.
             if (recipients != null && !context.hints().next(owner, p, 1, 1).isEmpty()) {
-                // Asks only when there is a hint. Otherwise each look for one would use up a turn.
+                // Ask the budget only now. Otherwise each search that finds no hint would use up a turn.
                 if (!isAdmitted && !context.budget().isOpen(event.nanos())) {
                     state.reassignPartition = p;
                     return true;

@@ -2,7 +2,10 @@
  * Hinted handoff: when an owner is down, a fallback keeps its writes as hints and delivers them once the owner is back
  * (DeCandia et al. 2007, 4.6).
  *
- * <p>The script {@code src/test/resources/scripts/hinted-handoff.txt} shows an example, message by message.
+ * <p>For example, n1, n2 and n3 own a key, and n3 is down. n1 coordinates a put, and sends n3's copy to n4, which
+ * stores it as a hint for n3. A second put replaces that hint. When n4 sees n3 up again, it sends the state, and drops
+ * the hint once n3 has acknowledged it. The script {@code src/test/resources/scripts/hinted-handoff.txt} shows this
+ * message by message.
  *
  * <p><b>Hints.</b> A hint is the whole state of one key, stored apart from the node's own data. If the node owns the
  * key too, the hint is only a pointer: "send this owner what I hold".

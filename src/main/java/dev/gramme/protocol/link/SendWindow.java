@@ -27,6 +27,8 @@ public final class SendWindow {
     public void measured(long bytesAhead, long roundTripNanos) {
         shortestNanos = Math.min(shortestNanos, roundTripNanos);
         if (bytesAhead >= MIN_SAMPLE_BYTES) {
+            // The time beyond the shortest round trip was spent behind those bytes. Scale them to the target delay, and
+            // move a quarter of the way there, growing by at most half.
             long fitting = bytesAhead * TARGET_DELAY_NANOS / Math.max(1, roundTripNanos - shortestNanos);
             long smoothed = (3L * bytes + Math.min(fitting, 3L * bytes)) / 4;
             bytes = Math.clamp(smoothed, Math.min(MIN_BYTES, maxBytes), maxBytes);

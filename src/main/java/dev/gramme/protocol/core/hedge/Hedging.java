@@ -71,7 +71,8 @@ public final class Hedging {
         if (usual(kind).isOutrun(sentNanos, nowNanos)) {
             return true;
         }
-        // The records of a batch were sent together, and must go to a fallback together.
+        // The records of a batch were sent at the same time, and time out in the same event. If the budget ran out
+        // between two of them, only some would go to the fallback. So the first one pays for all.
         if (sentNanos != paidSentNanos || nowNanos != paidNanos) {
             boolean isPaid = budget.take(/* isEarly= */ false);
             isPaid |= isAwaitedWrite && writeBudget.take(/* isEarly= */ false);

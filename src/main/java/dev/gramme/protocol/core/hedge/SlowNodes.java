@@ -27,6 +27,7 @@ final class SlowNodes {
             return;
         }
         Penalty last = penalties.get(node);
+        // The first time that a node is overtaken, its penalty is 0, which only starts the probation.
         int millis = last != null && nowNanos - last.endNanos < PROBATION_NANOS
                 ? Math.clamp(2L * last.millis, FIRST_PENALTY_MILLIS, MAX_PENALTY_MILLIS)
                 : 0;

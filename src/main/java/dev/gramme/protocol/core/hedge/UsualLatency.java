@@ -25,6 +25,8 @@ public final class UsualLatency {
     private long measuredNanos;
 
     public void measured(long waitedNanos, long nowNanos) {
+        // A fast answer after a quiet second shows that the load has ended. The old mean would delay hedges for a while
+        // yet, so this sample replaces it.
         boolean hasRecovered = isQuiet(nowNanos) && waitedNanos < meanNanos();
         double weight = patienceNanos == 0 || hasRecovered
                 ? 1
@@ -39,7 +41,7 @@ public final class UsualLatency {
         return patienceNanos;
     }
 
-    /** Returns the patience in milliseconds, or 0 if the load that it was measured under has ended. */
+    /** Returns how long a healthy node may take, or 0 if the load under which that was measured has ended. */
     public long underLoadMillis(long nowNanos) {
         return isQuiet(nowNanos) ? 0 : patienceNanos / EventContext.NANOS_PER_MILLI;
     }

@@ -10,6 +10,9 @@
  *       and fallbacks share one {@link HedgeBudget}.
  * </ol>
  *
+ * <p>For example, the puts that n4 forwards usually take 5 ms. n1's disk stalls, so after 30 ms n4 also sends a put to
+ * n2, which answers first. When that happens again within two seconds, n4 asks n1 last for 250 ms.
+ *
  * <p>Nothing here is gossiped, so a node also avoids a peer that is slow only from where it stands. These rules affect
  * only speed. {@code coordinator.put.Offers} explains why a hedged write is safe.
  */

@@ -71,6 +71,7 @@ public final class ReclaimPace {
     /** How long the answers to writers should be held back. */
     public int writerDelayMillis(long nowNanos) {
         long allowedMillis = Math.max(MIN_ALLOWED_MILLIS, 2L * intervalMillis);
+        // How long two passes in a row have both worked: the previous one, and the current or the earlier one.
         long twiceMillis = millis(Math.min(previousWorkNanos, Math.max(workNanos, earlierWorkNanos)));
         if (twiceMillis <= allowedMillis || millis(nowNanos - lastProgressNanos) > LAPSE_MILLIS) {
             return 0;

@@ -2,6 +2,9 @@
  * Keeps the reclaiming of space in step with the writes. Stubs, purges and the expiry of tables all work in passes over
  * an index of times, and each has a {@link ReclaimPace}. As with merges, there are three stages: a pass yields to
  * clients, then stops yielding, and in the end slows writers down.
+ *
+ * <p>For example, with an interval of 10 seconds, a pass stops yielding 5 seconds after it has reclaimed its first key.
+ * If two passes in a row work for 40 seconds, twice the time allowed, the answers to writers are delayed by 100 ms.
  */
 @NullMarked
 package dev.gramme.protocol.core.pace;

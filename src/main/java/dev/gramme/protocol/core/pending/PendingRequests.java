@@ -188,7 +188,8 @@ public final class PendingRequests {
     public void undeliverable(NodeId to, long id, EventContext event) {
         Request request = byId.get(id);
         if (request != null && request.node.equals(to)) {
-            // If the request has expired in the queue, the link is only slow.
+            // The send queue also returns a request that has waited there beyond its deadline. The link is then slow
+            // rather than broken, so report a timeout.
             boolean hasExpired = event.nanos() - request.sendByNanos >= 0;
             request.fail(hasExpired ? Requester.NoReply.TIMED_OUT : Requester.NoReply.UNDELIVERABLE, event);
         }
