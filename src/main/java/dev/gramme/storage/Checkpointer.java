@@ -160,7 +160,9 @@ public final class Checkpointer implements Runnable {
             Due due = due();
             if (!stopping && due != Due.NOTHING && writer.broken().isEmpty() && !tryCheckpoint(due == Due.ALL)) {
                 // The failed checkpoint has cleared the request, which must stay for the retry.
-                requested |= wasRequested;
+                if (wasRequested) {
+                    requested = true;
+                }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
             }
             if (!stopping && writer.broken().isEmpty()) {
