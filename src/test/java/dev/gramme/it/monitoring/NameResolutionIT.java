@@ -38,9 +38,7 @@ class NameResolutionIT {
                 "--partitions=8");
 
         try (TestNode node = new TestNode("n1", place, directory.resolve("n1"), directory.resolve("n1.log"), flags)) {
-            node.start()
-                    .awaitLog("n1 has reached no other member yet, and the name n1.test does not resolve, because the"
-                            + " DNS resolver fails");
+            node.start().awaitLog("the name n2.test does not resolve, because the DNS resolver fails");
         }
     }
 }
