@@ -15,6 +15,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -133,11 +134,22 @@ public final class DemoNode {
         words.addAll(more);
         StringBuilder line = new StringBuilder();
         words.forEach(word -> line.append(' ').append(quoted(word)));
+        // A second process would fail, but only after replacing the process id by which the demo stops the first.
+        String template = """
+                #!/bin/sh
+                # Starts node %1$s of the demo, which stops it at its end.
+                cd %2$s || exit 1
+                if [ -s pid ] && ps -ww -o args= -p "$(cat pid)" 2> /dev/null | grep -qF -e %3$s; then
+                  echo "%1$s is already running" >&2
+                  exit 1
+                fi
+                echo $$ > pid
+                exec%4$s >> log 2>&1 < /dev/null
+                """;
         Files.writeString(
                 script(),
-                "#!/bin/sh\n# Starts node " + id + " of the demo, which stops it at its end.\ncd "
-                        + quoted(directory.toString()) + " || exit 1\necho $$ > pid\nexec" + line
-                        + " >> log 2>&1 < /dev/null\n");
+                String.format(
+                        Locale.ROOT, template, id, quoted(directory.toString()), quoted(data().toString()), line));
         Files.setPosixFilePermissions(script(), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 

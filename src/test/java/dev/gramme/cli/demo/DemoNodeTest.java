@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Terminal;
+import dev.gramme.it.harness.Shell;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -12,6 +14,8 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +44,28 @@ class DemoNodeTest {
         Files.writeString(directory.resolve("pid"), ProcessHandle.current().pid() + "\n");
 
         assertThat(node.process()).isEmpty();
+    }
+
+    @Test
+    void the_start_script_of_a_running_node_leaves_its_process_id_alone() throws Exception {
+        Prerequisites.requirePrograms("ps");
+        DemoNode node = new DemoNode("n1", 1, 2, directory);
+        node.prepare(List.of("sh", "-c", "touch started; read line < input", "sh"), "demo", 1, List.of());
+        Shell.run("mkfifo", directory.resolve("input").toString());
+        Process first = new ProcessBuilder(node.script().toString()).start();
+        try {
+            Awaitility.await().until(() -> Files.exists(directory.resolve("started")));
+
+            Process second = new ProcessBuilder(node.script().toString()).start();
+
+            boolean hasEnded = second.waitFor(1, TimeUnit.MINUTES);
+            second.toHandle().destroy();
+            assertThat(hasEnded).isTrue();
+            assertThat(second.getErrorStream()).hasContent("n1 is already running");
+            assertThat(directory.resolve("pid")).hasContent(Long.toString(first.pid()));
+        } finally {
+            first.destroy();
+        }
     }
 
     @Test
