@@ -3,9 +3,11 @@ package dev.gramme.cli.doctor;
 import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.Explanation;
 import dev.gramme.model.text.Printable;
+import dev.gramme.runtime.doctor.Rule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,11 +19,27 @@ final class DiagnosisText {
 
     private DiagnosisText() {}
 
+    /** Returns the findings about the cluster. */
     static String of(Diagnosis diagnosis) {
-        if (diagnosis.findings().isEmpty()) {
-            return "No problems found.\n";
-        }
-        return diagnosis.findings().stream().map(DiagnosisText::paragraph).collect(Collectors.joining("\n"));
+        String text = paragraphs(diagnosis, finding -> !isAboutProbes(finding));
+        return text.isEmpty() ? "No problems found.\n" : text;
+    }
+
+    /** Returns the notes on what could not be probed. They are normal outside the cluster's network. */
+    static String skippedProbes(Diagnosis diagnosis) {
+        String text = paragraphs(diagnosis, DiagnosisText::isAboutProbes);
+        return text.isEmpty() ? "" : "\n" + text;
+    }
+
+    private static boolean isAboutProbes(Diagnosis.Finding finding) {
+        return finding.rule().equals(Rule.NOT_PROBED.id());
+    }
+
+    private static String paragraphs(Diagnosis diagnosis, Predicate<Diagnosis.Finding> isShown) {
+        return diagnosis.findings().stream()
+                .filter(isShown)
+                .map(DiagnosisText::paragraph)
+                .collect(Collectors.joining("\n"));
     }
 
     private static String paragraph(Diagnosis.Finding finding) {

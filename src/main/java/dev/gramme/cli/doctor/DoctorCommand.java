@@ -60,7 +60,7 @@ public final class DoctorCommand extends ClientCommand {
             Diagnosis unprobed = diagnose();
             Diagnosis diagnosis = probes.join().apply(unprobed);
             output.print(diagnosis, DiagnosisText.of(diagnosis));
-            System.err.print(earlier.besides(diagnosis));
+            System.err.print(DiagnosisText.skippedProbes(diagnosis) + earlier.besides(diagnosis));
             return diagnosis.needsAttention() ? ExitStatus.PROBLEM_FOUND : ExitStatus.OK;
         } finally {
             // A bug report needs the bundle most when even the diagnosis fails.

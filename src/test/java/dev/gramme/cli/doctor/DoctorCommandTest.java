@@ -137,7 +137,8 @@ class DoctorCommandTest {
     void an_address_that_only_this_machine_cannot_reach_is_a_note() throws IOException {
         Terminal.Run run = doctorWith(probes(advertising("n1", "http://127.0.0.1:" + FreePorts.next())));
 
-        assertThat(run.out()).startsWith("INFO: This machine can't check the advertised address of n1.");
+        assertThat(run.out()).isEqualTo("No problems found.\n");
+        assertThat(run.err()).contains("INFO: This machine can't check the advertised address of n1.");
         assertThat(run.status()).isZero();
     }
 
@@ -145,7 +146,8 @@ class DoctorCommandTest {
     void the_diagnosis_is_shown_if_the_probes_fail() throws IOException {
         Terminal.Run run = doctorWith(Reply.problem(500, "internal", "failed"));
 
-        assertThat(run.out()).startsWith("INFO: Links and addresses were not tried.");
+        assertThat(run.out()).isEqualTo("No problems found.\n");
+        assertThat(run.err()).contains("INFO: Links and addresses were not tried.");
         assertThat(run.status()).isZero();
     }
 

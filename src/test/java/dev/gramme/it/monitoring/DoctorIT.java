@@ -222,9 +222,15 @@ class DoctorIT {
     void a_disk_is_92_percent_full() throws Exception {
         DRILL.fault("n3");
         Path filler = cluster.node(3).data().resolve("filler");
-        DiskSpace space = DiskSpace.of(cluster.node(3).data());
-        Shell.run("fallocate", "--length=" + (space.freeBytes() - space.sizeBytes() * 8 / 100), filler.toString());
+        Files.createFile(filler);
         try {
+            // A checkpoint may free the log of the earlier writes meanwhile, so the filler grows with each attempt.
+            soon(() -> {
+                DiskSpace space = DiskSpace.of(cluster.node(3).data());
+                long length = Files.size(filler) + space.freeBytes() - space.sizeBytes() * 8 / 100;
+                Shell.run("fallocate", "--length=" + length, filler.toString());
+                assertThat(doctor("admin.key").out()).containsPattern("The disk of n3 is 9\\d% full");
+            });
             assertThat(awaitFinding("The disk of n3 is 9\\d% full")).containsOnlyOnce("% full");
             awaitLog(cluster.node(3), "% full");
         } finally {
