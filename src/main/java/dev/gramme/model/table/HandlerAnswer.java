@@ -5,7 +5,6 @@ import dev.gramme.model.text.Printable;
 import dev.gramme.model.version.Bytes;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -26,10 +25,10 @@ public record HandlerAnswer(int status, boolean isFunctionError, Bytes body) {
             + "|MalformedHandlerName|UserCodeSyntaxError|InvalidEntrypoint)|Extension\\.");
 
     /** The statuses with which a handler finds fault with the content of a request, or fails while processing it. */
-    private static final Set<Integer> REFUSALS = Set.of(400, 409, 412, 413, 422, 500);
+    private static final List<Integer> REFUSALS = List.of(400, 409, 412, 413, 422, 500);
 
     /** The statuses with which a proxy reports that the request took too long or the handler has crashed. */
-    private static final Set<Integer> INTERRUPTIONS = Set.of(408, 502, 504);
+    private static final List<Integer> INTERRUPTIONS = List.of(408, 502, 504);
 
     /** The meaning of an answer that accepts no event. */
     public enum Failure {
