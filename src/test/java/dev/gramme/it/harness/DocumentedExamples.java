@@ -27,7 +27,7 @@ public final class DocumentedExamples {
     private static final Pattern EXAMPLE = Pattern.compile("(?m)^\\$ (.*)\\n((?:(?!\\$ |```).*\\n)*)");
     private static final Pattern LEFT_OUT =
             Pattern.compile("\\./gramme (?:demo|server|cluster|bench|import|delete) .*|.*/v1/deletes/.*"
-                    + "|demo/extra/start &|until \\./gramme cluster .*");
+                    + "|demo/extra/start &|for .* \\./gramme cluster .*");
     /** These commands may be repeated until the cluster is as the page says. */
     private static final Pattern READING = Pattern.compile("\\./gramme (?:explain|get|ls|status) .*");
 
