@@ -31,6 +31,11 @@ class SimulationTest {
     private static final Set<Enum<?>> WITH_OWN_TESTS = Set.of(
             MetricEvent.OUTDATED_ANSWER_PASSED_OVER, MetricEvent.PURGE_OVERRULED, RareCase.BACKUP_RESTORED_AFTER_PURGE);
 
+    /** These reach what the fixed seeds miss: an automatic ring change, and a scrub that finds damage. */
+    private static final List<Run> FURTHER_RUNS = List.of(
+            new Run(1, Scenario.named("tombstone purges despite evictions + FEW_CLIENTS + NO_BACKUPS")),
+            new Run(1, Scenario.named("bits flip in files + FEW_CLIENTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS")));
+
     @Test
     void faults_break_no_promise_and_a_healed_cluster_converges() {
         List<Simulation.Verdict> verdicts = Runs.onAllCores("runs", Share.CHOSEN.of(runs()), Run::verdict);
@@ -63,6 +68,7 @@ class SimulationTest {
             Scenario.all()
                     .forEach(scenario -> runs.add(
                             new Run(FIRST + Math.floorMod(scenario.name().hashCode(), 1_000), scenario)));
+            runs.addAll(FURTHER_RUNS);
         }
         return runs;
     }
