@@ -40,7 +40,7 @@
 
     <quarkus.platform.group-id>io.quarkus.platform</quarkus.platform.group-id>
     <quarkus.platform.artifact-id>quarkus-bom</quarkus.platform.artifact-id>
-    <quarkus.platform.version>3.33.2.1</quarkus.platform.version>
+    <quarkus.platform.version>3.33.2</quarkus.platform.version>
     <!-- Newer than the platform's, for their security fixes. Quarkus patches Netty and Vert.x for native images, so only
          a native build shows that an update works. -->
     <netty.version>4.1.142.Final</netty.version>

@@ -19,7 +19,7 @@
   </modules>
 
   <properties>
-    <quarkus.version>3.33.2.1</quarkus.version>
+    <quarkus.version>3.33.2</quarkus.version>
     <!-- Newer than the platform's, for its security fixes. -->
     <jackson.version>2.21.9</jackson.version>
   </properties>
@@ -35,7 +35,7 @@
       </dependency>
       <dependency>
         <!-- The core's BOM of this release refers to platform properties that Maven can't resolve. -->
-        <groupId>io.quarkus.platform</groupId>
+        <groupId>io.quarkus</groupId>
         <artifactId>quarkus-bom</artifactId>
         <version>${quarkus.version}</version>
         <type>pom</type>

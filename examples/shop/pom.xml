@@ -11,7 +11,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <quarkus.platform.version>3.33.2.1</quarkus.platform.version>
+    <quarkus.platform.version>3.33.2</quarkus.platform.version>
     <gramme.version>0.9.0-SNAPSHOT</gramme.version>
   </properties>
 
