@@ -34,7 +34,6 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- The core's BOM of this release refers to platform properties that Maven can't resolve. -->
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-bom</artifactId>
         <version>${quarkus.version}</version>
