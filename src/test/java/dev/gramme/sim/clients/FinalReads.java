@@ -12,6 +12,7 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.Read;
@@ -29,6 +30,7 @@ public final class FinalReads {
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final int MAX_PAUSES = 5_000;
     private static final long PAUSE_NANOS = 2 * Timeline.MILLI;
+    private static final long MAX_WAIT_NANOS = 3 * Timeline.SECOND;
 
     private final SimCluster cluster;
     private final SortedMap<Key, VersionSet> merged = new TreeMap<>();
@@ -54,7 +56,10 @@ public final class FinalReads {
                 read(key, round);
                 advance(PAUSE_NANOS);
             }
-            advance(3 * Timeline.SECOND);
+            awaitAnswers();
+            if (round == 0 && mayStillChange()) {
+                advance(MAX_WAIT_NANOS);
+            }
         }
         readDocuments();
         List<FinalState> finalStates = new ArrayList<>();
@@ -69,13 +74,29 @@ public final class FinalReads {
         return finalStates;
     }
 
+    /** Whether the keys of a converged cluster may yet be purged, expire, or get the late copy of a message. */
+    private boolean mayStillChange() {
+        return cluster.isPurging()
+                || cluster.workload().ttlShare() > 0
+                || cluster.scenario().has(Fault.LATE_COPIES);
+    }
+
+    /** Waits for the reads and their repairs. Background work may keep other requests in flight for ever. */
+    private void awaitAnswers() {
+        long deadlineNanos = cluster.timeline().nowNanos() + MAX_WAIT_NANOS;
+        while (cluster.timeline().nowNanos() < deadlineNanos
+                && cluster.serving().stream().anyMatch(FinalReads::isBusy)) {
+            advance(10 * PAUSE_NANOS);
+        }
+    }
+
+    private static boolean isBusy(NodeProcess process) {
+        return process.requestsInFlight() > 0 || process.unansweredRequests() > 0;
+    }
+
     /** A tiny queue would rightly refuse a read while others are in flight, or wait for their loop. */
     private void awaitRoom(NodeProcess process) {
-        for (int i = 0;
-                i < MAX_PAUSES
-                        && cluster.scenario().has(Feature.TINY_QUEUES)
-                        && (process.requestsInFlight() > 0 || process.unansweredRequests() > 0);
-                i++) {
+        for (int i = 0; i < MAX_PAUSES && cluster.scenario().has(Feature.TINY_QUEUES) && isBusy(process); i++) {
             advance(PAUSE_NANOS);
         }
     }
@@ -97,7 +118,7 @@ public final class FinalReads {
             }
             advance(PAUSE_NANOS);
         }
-        advance(3 * Timeline.SECOND);
+        awaitAnswers();
     }
 
     private void read(Key key, int round) {
