@@ -72,6 +72,8 @@ jobs:
       DEPLOY_BOOT: docker restart
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The upgrade tests build the latest release from its commit.
       - uses: graalvm/setup-graalvm@v1
         with:
           distribution: mandrel

@@ -6,8 +6,8 @@
 #   src/test/resources/released/make.sh ../released
 #
 # If the checkout also has a native executable, the nodes and commands use it, which is much faster. The script needs
-# the ports 24801 to 24814 of loopback, curl 7.75 or later, npm, zip, unzip, and Python with hatchling (set PYTHON
-# to choose the interpreter).
+# the ports 24801 to 24814 of loopback, curl 7.75 or later, zip and unzip. It records no program: build.sh builds
+# those from the release's commit.
 #
 # Fixtures before 0.6.0 are named after the commit of their release. Each is from this script as of the next release,
 # except that those of 8d6e875 are from commit 85476ebd, and those of 3c9524ec from commit 71917146.
@@ -283,10 +283,14 @@ holds() {
 tests=$released/src/test/java
 classes="$work/classes:$released/target/quarkus-app/app/gramme.jar:$released/target/quarkus-app/lib/main/*"
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -d "$work/classes" -cp "$classes" -sourcepath "$tests" \
-  "$tests"/dev/gramme/{tools/backup/BackupListing,protocol/codec/MessageListing}.java
+  "$tests"/dev/gramme/{tools/backup/BackupListing,protocol/codec/MessageListing,project/released/ClientListing}.java
 directory_listing=(dev.gramme.project.released.Listing n1)
 backup_listing=dev.gramme.tools.backup.BackupListing
 "${java[@]}" -cp "$classes" dev.gramme.protocol.codec.MessageListing >"$out/messages.txt"
+# Only the declarations that this release adds.
+"${java[@]}" -cp "$classes" dev.gramme.project.released.ClientListing |
+  grep -vxFf <(find "${fixtures%/*}" -name client.txt ! -path "$fixtures/*" -exec cat {} +) >"$out/client.txt" ||
+  [ "${PIPESTATUS[*]}" = '0 1' ]
 
 # Prints the help of a command and of those below it.
 help() {
@@ -298,8 +302,6 @@ help() {
   done
 }
 help >"$out/help.txt"
-"$released/.ci/release/npm.sh" "$work"
-"$released/.ci/release/wheel.sh" "$work"
 
 # A secured ring of four nodes in three sites, of which the fourth has joined later, and purged tombstones.
 for n in 1 2 3; do start $n --collect-after 2; done
@@ -459,24 +461,8 @@ stop 1
 for n in 2 3; do crash $n; done
 keep evicted "$work/n1" "${directory_listing[@]}"
 
-# The program itself, without its libraries, which each build has, and without the pages that show its API.
-mkdir "$work/program"
-cd "$released/target/quarkus-app"
-cp -r quarkus-run.jar app quarkus "$work/program"
-ls lib/*/*.jar | grep -v -e '-native-' -e '[.]native-' >"$work/program/libraries.txt"
-cd "$work/program"
-zip -q -d quarkus/generated-bytecode.jar 'META-INF/io.smallrye_smallrye-open-api-ui__jar/*'
-# Many small classes pack better if their jars are not compressed.
-for jar in app/*.jar quarkus/*.jar; do
-  unzip -q "$jar" -d "$work/unpacked"
-  rm "$jar"
-  (cd "$work/unpacked" && zip -q -0 -r -X "$work/program/$jar" .)
-  rm -r "$work/unpacked"
-done
-zip -q -r -9 -X "$out/program.zip" .
 git -C "$released" archive -9 -o "$out/deployment.zip" "$commit" \
   .ci/release .dockerignore LICENSE deploy gramme pom.xml src/main/docker src/main/packages
-cd /
 
 holds killed '^pending update #orders.*pending-'
 holds killed "${by_chance[@]}" '^hints for n3' '^hints for n4' '^resent/late' '^converted/late.* past='
@@ -497,8 +483,6 @@ unzip -qt "$out/closed.zip" marks buckets.copy
 
 rm -rf "$fixtures"
 mv "$out" "$fixtures"
-mv "$work/gramme-$version-client-npm.tgz" "$fixtures/../typescript/$version.tgz"
-mv "$work"/gramme_client-*.whl "$fixtures/../python/$version.whl"
 sed -i -E "s/^([|] ${version%.0} ([|] [0-9]+ )+[|]) \w+ [|]$/\1 $commit |/" "$formats_page"
 sed -i '/^This version is not released yet[.]$/,+1 d' "$root/CHANGELOG.md" "$root/docs/operate/upgrade.md"
 grep -q "| $commit |" "$formats_page" || fail "the fixtures are recorded, but formats.md has no place for $commit"

@@ -53,16 +53,17 @@ class RollingUpgradeIT {
     @TempDir
     private Path directory;
 
-    /** Earlier releases are part of the release check in CONTRIBUTING.md, because each takes a cluster of JVMs. */
     static List<Release> releases() throws IOException {
         List<Release> earlier = Release.beforeThisBuild();
-        return Boolean.getBoolean("upgrade.all") ? earlier : List.of(earlier.getLast());
+        return Release.toRunSince(Release.V0_1).stream()
+                .filter(earlier::contains)
+                .toList();
     }
 
     @ParameterizedTest
     @MethodSource("releases")
     void a_cluster_is_upgraded_node_by_node_under_load_without_losing_a_write(Release release) throws Exception {
-        Program.Build released = ReleasedBuild.unpack(release, directory.resolve("released"));
+        Program.Build released = ReleasedBuild.program(release);
         boolean hasEveryKind = release.compareTo(Release.V0_3) >= 0;
         boolean hasFeaturesOf04 = release.compareTo(Release.V0_4) >= 0;
         String[] flags = ("--partitions 8 --drain-timeout 2000" + (hasEveryKind ? " --dynamodb" : "")).split(" ");

@@ -43,7 +43,7 @@ class WayBackIT {
 
     @Test
     void all_nodes_go_back_and_forward_under_load_and_the_older_version_restores_their_backup() throws Exception {
-        Program.Build older = ReleasedBuild.unpack(Release.V0_8, directory.resolve("released"));
+        Program.Build older = ReleasedBuild.program(Release.V0_8);
         try (TestCluster cluster = TestCluster.start(directory, 4, FLAGS)) {
             Members.awaitAllUp(cluster);
             TestNode first = cluster.node(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.client.Gramme;
 import dev.gramme.http.RestServer;
+import dev.gramme.it.harness.ReleasedBuild;
 import dev.gramme.project.released.Release;
 import java.io.File;
 import java.io.IOException;
@@ -17,11 +18,12 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A program that was compiled against a released client runs unchanged. If it is a {@link BiConsumer}, that part first
@@ -71,11 +73,20 @@ class ReleasedApplicationTest {
         };
     }
 
+    static List<Release> releases() throws IOException {
+        return Release.toRunSince(Release.V0_4);
+    }
+
+    /** A build may take longer than the timeout of a test. */
+    @BeforeAll
+    static void buildReleases() throws IOException {
+        releases().forEach(ReleasedBuild::server);
+    }
+
     @ParameterizedTest
-    @EnumSource(from = "V0_4")
+    @MethodSource("releases")
     void the_same_class_files_see_the_same_with_both_clients(Release release) throws Exception {
-        Path releasedJar =
-                release.unpack("program", directory.resolve("release")).resolve("app/gramme.jar");
+        Path releasedJar = ReleasedBuild.server(release).resolve("app/gramme.jar");
         String libraries =
                 classPath(releasedJar).stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
         Stream<String> sources = programs(release).stream().map(name -> "src/test/resources/client/" + name + ".java");

@@ -56,7 +56,9 @@ final class Artifacts {
             try {
                 Release previous = Release.beforeThisBuild().getLast();
                 previous.unpack("deployment", released);
-                ReleasedBuild.unpack(previous, released.resolve("target/quarkus-app"));
+                Host.HERE
+                        .after("cd '" + released + "'")
+                        .run("mkdir target && cp -R '" + ReleasedBuild.server(previous) + "' target/quarkus-app");
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

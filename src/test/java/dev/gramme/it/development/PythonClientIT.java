@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.ReleasedBuild;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.project.released.Release;
 import dev.gramme.testing.Prerequisites;
 import dev.gramme.testing.network.NetworkCases;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Installs the release's wheel outside the checkout, and runs the client's tests, its manual and Django on that. */
 @Tag("native-in-ci")
@@ -63,15 +66,20 @@ class PythonClientIT {
         }
     }
 
+    static List<Release> releases() throws IOException {
+        return Release.toRunSince(Release.V0_7);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"0.7.0", "0.8.0"})
+    @MethodSource("releases")
     void a_program_for_a_released_client_runs_with_this_one_and_both_read_each_others_data(
-            String version, @TempDir Path nodes) throws Exception {
-        List<Path> clients = List.of(RELEASED.resolve(version + ".whl"), installed);
+            Release release, @TempDir Path nodes) throws Exception {
+        String program = RELEASED + "/" + release.minorVersion() + ".0.py";
+        List<Path> clients = List.of(ReleasedBuild.pythonClient(release), installed);
         try (TestCluster cluster = TestCluster.start(nodes, 1, "--partitions", "8", "--replicas", "1")) {
             Members.awaitComplete(cluster);
             for (int run = 0; run < 3; run++) {
-                ProcessBuilder python = python(cluster.urls(), RELEASED + "/" + version + ".py", "" + run);
+                ProcessBuilder python = python(cluster.urls(), "-B", program, "" + run);
                 python.environment().put("PYTHONPATH", clients.get(run % 2).toString());
                 workspace.run(python);
             }

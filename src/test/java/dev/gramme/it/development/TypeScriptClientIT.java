@@ -9,10 +9,13 @@ import dev.gramme.client.RateLimiter;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.ReleasedBuild;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.project.released.Release;
 import dev.gramme.testing.Prerequisites;
 import dev.gramme.testing.network.NetworkCases;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Lints and tests a copy of clients/typescript. Then builds applications on the release's package, and runs them. */
 @Tag("native-in-ci")
@@ -88,12 +91,17 @@ class TypeScriptClientIT {
         run(express, "cp ../*.js . && node examples.test.js " + cluster.urls().replace(',', ' '));
     }
 
+    static List<Release> releases() throws IOException {
+        return Release.toRunSince(Release.V0_6);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"0.6.0", "0.7.0", "0.8.0"})
-    void a_program_for_a_released_client_runs_with_this_one_and_both_read_each_others_data(String version)
+    @MethodSource("releases")
+    void a_program_for_a_released_client_runs_with_this_one_and_both_read_each_others_data(Release release)
             throws Exception {
+        String version = release.minorVersion() + ".0";
         Path installed = Files.createDirectories(express.resolve(version + "/node_modules/gramme-client"));
-        run(installed, "tar -xzf '" + RELEASED.resolve(version + ".tgz") + "' --strip-components 1");
+        run(installed, "cp -R '" + ReleasedBuild.typeScriptClient(release) + "'/. .");
         run(express, "cp dist/V.js V && node V/V.js 0 && node dist/V.js 1 && node V/V.js 2".replace("V", version));
     }
 

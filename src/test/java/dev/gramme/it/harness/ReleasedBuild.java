@@ -1,61 +1,77 @@
 package dev.gramme.it.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.gramme.project.released.Release;
+import dev.gramme.testing.Prerequisites;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.concurrent.TimeUnit;
 
 /**
- * The released versions. Their own classes, and those that Quarkus generated for them, are kept as fixtures; the
- * libraries come from this build. A released version runs on the JVM even if this build is a native binary.
- *
- * <p>A library with a newer version replaces the older one. If a released version ever fails with a newer library,
- * add the old one to the fixture.
+ * The programs of released versions. The first use of one builds it from its commit, which may take minutes, and
+ * needs Git's history. The results are in a cache that all checkouts share, so tests must not change them.
  */
 public final class ReleasedBuild {
-    private static final Path LIBRARIES = Path.of("target/quarkus-app/lib");
+    private static final String SCRIPT = "src/test/resources/released/build.sh";
+    private static final int NO_HISTORY = 77;
 
     private ReleasedBuild() {}
 
-    /** Unpacks the program below {@code directory}. */
-    public static Program.Build unpack(Release release, Path directory) throws IOException {
-        release.unpack("program", directory);
-        for (String library : librariesIn(directory)) {
-            Path wanted = directory.resolve(library);
-            Files.createDirectories(Objects.requireNonNull(wanted.getParent()));
-            Files.copy(ofThisBuild(Path.of(library)), wanted);
-        }
+    /** A released version runs on the JVM even if this build is a native binary. */
+    public static Program.Build program(Release release) {
         return new Program.Build(
-                directory.resolve("quarkus-run.jar"), Program.own().javaFlags());
+                server(release).resolve("quarkus-run.jar"), Program.own().javaFlags());
     }
 
-    /** The fixture's list leaves out Netty's native libraries, but TLS needs one of their classes. */
-    private static List<String> librariesIn(Path directory) throws IOException {
-        return Files.readAllLines(directory.resolve("libraries.txt")).stream()
-                .flatMap(library -> artifact(Path.of(library)).equals("io.netty.netty-transport")
-                        ? Stream.of(library, library.replace("-transport-", "-transport-native-unix-common-"))
-                        : Stream.of(library))
-                .toList();
+    /** Returns the release's {@code target/quarkus-app}. */
+    public static Path server(Release release) {
+        return build(release, "server");
     }
 
-    /** Returns the library of the same name in this build, whatever its version and directory. */
-    private static Path ofThisBuild(Path library) throws IOException {
-        String name = artifact(library);
-        try (Stream<Path> all = Files.walk(LIBRARIES)) {
-            List<Path> found =
-                    all.filter(file -> artifact(file).equals(name)).sorted().toList();
-            if (found.isEmpty()) {
-                throw new AssertionError("the released version needs " + library
-                        + ", which this build does not have: put it into program.zip of the fixtures");
+    /** Returns the unpacked npm package. */
+    public static Path typeScriptClient(Release release) {
+        return build(release, "typescript");
+    }
+
+    /** Returns a directory for {@code PYTHONPATH}. */
+    public static Path pythonClient(Release release) {
+        return build(release, "python");
+    }
+
+    private static Path build(Release release, String part) {
+        try {
+            Path log = Files.createTempFile("released-build", ".log");
+            try {
+                return run(new ProcessBuilder(SCRIPT, release.minorVersion(), part), log);
+            } finally {
+                Files.delete(log);
             }
-            return found.getFirst();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static String artifact(Path jar) {
-        return String.valueOf(jar.getFileName()).replaceFirst("-[0-9].*", "");
+    private static Path run(ProcessBuilder script, Path log) throws IOException {
+        script.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        Process process =
+                script.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        if (process.onExit()
+                .completeOnTimeout(process, 30, TimeUnit.MINUTES)
+                .join()
+                .isAlive()) {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
+            process.destroyForcibly().onExit().join();
+        }
+        List<String> lines = Files.readAllLines(log);
+        String output = String.join("\n", lines);
+        Prerequisites.require(process.exitValue() != NO_HISTORY, output);
+        assertThat(process.exitValue())
+                .withFailMessage("%s failed or timed out:%n%s", script.command(), output)
+                .isZero();
+        return Path.of(lines.getLast());
     }
 }

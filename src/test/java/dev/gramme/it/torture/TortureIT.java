@@ -96,9 +96,8 @@ class TortureIT {
             disks.mount("n" + i);
         }
         Files.writeString(keyFile(), CLUSTER_KEY);
-        Program.Build first = IS_UPGRADED
-                ? ReleasedBuild.unpack(Release.beforeThisBuild().getLast(), directory.resolve("released"))
-                : Program.own();
+        Program.Build first =
+                IS_UPGRADED ? ReleasedBuild.program(Release.beforeThisBuild().getLast()) : Program.own();
         String[] flags = {
             "--partitions",
             Integer.toString(Stage.PARTITIONS),

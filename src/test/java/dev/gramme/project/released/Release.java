@@ -51,6 +51,21 @@ public enum Release {
                 .toList();
     }
 
+    /**
+     * Returns the releases whose programs a test runs. Each must first be built, so that is only the one before this
+     * build, unless {@code -Dupgrade.all} asks for all since {@code oldest}.
+     */
+    public static List<Release> toRunSince(Release oldest) throws IOException {
+        return Boolean.getBoolean("upgrade.all")
+                ? Stream.of(values()).dropWhile(release -> release != oldest).toList()
+                : List.of(beforeThisBuild().getLast());
+    }
+
+    /** Such as "0.8". */
+    public String minorVersion() {
+        return name().substring(1).replace('_', '.');
+    }
+
     /** Unpacks {@code name}.zip into {@code target}. */
     public Path unpack(String name, Path target) {
         try (ZipInputStream zip = new ZipInputStream(resource(name + ".zip"))) {
