@@ -2,14 +2,13 @@ package dev.gramme.protocol.controlplane.admin;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
-import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An operator's command about the ring, at any node. {@link ControlEffect.Administered} answers.
+ * An operator's command about the ring, at any node. Its answer is a {@code ClusterCommandOutcome}.
  *
  * <p>A ring is changed in three steps: the operator stages changes, reviews their plan, and commits it, which starts a
  * transition.
