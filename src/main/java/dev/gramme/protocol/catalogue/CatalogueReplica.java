@@ -149,6 +149,7 @@ public final class CatalogueReplica {
             segments.get(segment).remove(bucket);
         }
         // A hash is the XOR of those of its buckets, so the order does not matter, and the same step adds and removes.
+        // Nodes of different versions compare these hashes, so the encoding of an existing bucket must never change.
         long own = ByteBuffer.wrap(MessageCodec.encode(new Message.CataloguePage(List.of(bucket)))
                         .sha256()
                         .array())

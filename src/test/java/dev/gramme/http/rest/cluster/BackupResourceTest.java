@@ -25,6 +25,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.response.Response;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -121,6 +122,24 @@ class BackupResourceTest {
                 .statusCode(200);
         assertThat(catalogueAfter("z")).extracting(BucketProperties::ttlSeconds).containsExactly(9);
         assertThat(catalogueAfter("zz")).isEmpty();
+    }
+
+    /** The backup commands of other versions decode these bytes. Only the time of the change varies. */
+    @Test
+    void the_catalogue_has_the_bytes_of_version_0_8() {
+        given().contentType("application/json")
+                .body("{\"ttlSeconds\":9}")
+                .put("/v1/buckets/zz")
+                .then()
+                .statusCode(200);
+
+        assertThat(catalogueHexAfter("z")).matches("0e0801027a7a0001010910(?<time>.{16})0{48}\\k<time>0{64}00");
+        assertThat(catalogueHexAfter("zz")).isEqualTo("010800");
+    }
+
+    private static String catalogueHexAfter(String name) {
+        return HexFormat.of()
+                .formatHex(given().get("/v1/backup/catalogue?after=" + name).asByteArray());
     }
 
     private static List<BucketProperties> catalogueAfter(String name) {
