@@ -45,7 +45,7 @@ final class BatchFormat {
     /** An upper limit for the size of the length before a message. */
     static final int OVERHEAD_BYTES_PER_MESSAGE = 5;
 
-    /** Begins the reason for refusing a batch that was meant for another node. */
+    /** Begins the reason for refusing a batch that was meant for another node. The sender recognises this text. */
     static final String MISADDRESSED = "a batch for ";
 
     private static final int MAX_SCRATCH_BYTES = 1 << 20;

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A batch is not sealed with any of this node's cluster keys. */
 final class WrongKeyException extends MalformedException {
+    /** The reason for refusing the batch. The sender recognises this text. */
     static final String MESSAGE = "a batch sealed with another key: do both nodes have the same cluster key file?";
 
     private final transient @Nullable NodeId claimedSender;

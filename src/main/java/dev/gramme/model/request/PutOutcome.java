@@ -15,7 +15,6 @@ public sealed interface PutOutcome {
      */
     Failed NO_MEMORY = new Failed(Failure.NO_MEMORY, GetOutcome.NO_MEMORY.detail());
 
-    // The texts of these three are part of the wire format.
     Failed UNSENT_CHANGES_FULL = new Failed(
             Failure.UNSENT_CHANGES_FULL,
             "the key has 4 MiB of changes that its history has not published yet: try again soon");

@@ -68,11 +68,22 @@ public final class CommandCodec {
     private static final Action NO_ACTION = new Action.Put(Content.delete());
 
     /**
-     * These failures have no numbers on the wire. They are sent as {@code OVERLOADED}, and the receiver recognises them
-     * by their texts, so those texts are part of the protocol.
+     * A failure that has no number on the wire. It is sent as {@code OVERLOADED}, and the receiver recognises it by
+     * {@code wireText}, which must therefore never change. Users read the text of {@code outcome} instead.
      */
-    private static final List<PutOutcome.Failed> FINAL_OVERLOADS =
-            List.of(PutOutcome.UNSENT_CHANGES_FULL, PutOutcome.HISTORY_BEHIND, PutOutcome.BATCH_FULL);
+    private record FinalOverload(PutOutcome.Failed outcome, String wireText) {}
+
+    private static final List<FinalOverload> FINAL_OVERLOADS = List.of(
+            new FinalOverload(
+                    PutOutcome.UNSENT_CHANGES_FULL,
+                    "the key has 4 MiB of changes that its history has not published yet: try again soon"),
+            new FinalOverload(
+                    PutOutcome.HISTORY_BEHIND,
+                    "the bucket is written faster than its history is published: try again soon"),
+            new FinalOverload(
+                    PutOutcome.BATCH_FULL,
+                    "there is no memory to store this record together with the others of its key: send it again in a"
+                            + " smaller batch"));
 
     private static final Quorum[] QUORUMS = Quorum.values();
 
@@ -324,7 +335,7 @@ public final class CommandCodec {
                 }
             }
             case PutOutcome.Failed f ->
-                out.u8(FAILED).u8(f.failure().reported().ordinal()).text(f.detail());
+                out.u8(FAILED).u8(f.failure().reported().ordinal()).text(wireText(f));
             case PutOutcome.Indeterminate i ->
                 out.u8(INDETERMINATE).count(i.acks()).count(i.needed()).text(i.detail());
         }
@@ -380,12 +391,21 @@ public final class CommandCodec {
                         : null);
     }
 
+    private static String wireText(PutOutcome.Failed failed) {
+        for (FinalOverload known : FINAL_OVERLOADS) {
+            if (failed.failure() == known.outcome().failure()) {
+                return known.wireText();
+            }
+        }
+        return failed.detail();
+    }
+
     private static PutOutcome.Failed readFailed(ByteReader in) {
         Failure failure = FieldCodec.readConstant(in, "failure", FAILURES);
         String detail = in.text("detail");
-        for (PutOutcome.Failed known : FINAL_OVERLOADS) {
-            if (failure == known.failure().reported() && detail.equals(known.detail())) {
-                return known;
+        for (FinalOverload known : FINAL_OVERLOADS) {
+            if (failure == Failure.OVERLOADED && detail.equals(known.wireText())) {
+                return known.outcome();
             }
         }
         return new PutOutcome.Failed(failure, detail);

@@ -130,6 +130,9 @@ class BatchBodyTest {
                 trust -> BatchOperation.parse(put, null, "", new FixedBuckets(3, 8, trust), 100, null);
 
         assertEquals("v", parse.apply(Now.Trust.UNCONFIRMED).value().text());
-        assertThatThrownBy(() -> parse.apply(Now.Trust.CONFIRMED)).hasMessageContaining("2001-01-01");
+        assertThatThrownBy(() -> parse.apply(Now.Trust.CONFIRMED))
+                .hasMessageContaining("2001-01-01")
+                .as("the words by which released clients recognise it")
+                .hasMessageStartingWith("expires must be in the next");
     }
 }

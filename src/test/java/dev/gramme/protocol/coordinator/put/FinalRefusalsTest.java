@@ -19,10 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Three refusals differ from ordinary overload only by their texts, which are therefore part of the wire format. They
- * are spelled out here, as other versions send them, so that rewording one of the constants fails this test.
- */
+/** On the wire, three refusals differ from ordinary overload only by their texts. */
 class FinalRefusalsTest {
     private static final Key KEY = Key.of("b", "k");
 
