@@ -42,6 +42,9 @@ public final class Swarm {
     private static final List<Double> FEATURE_SHARES = List.of(0.05, 0.15, 0.35);
     private static final List<Double> FAULT_SHARES = List.of(0.02, 0.04, 0.08, 0.16);
 
+    /** These are drawn equally often in all seeds, because few named scenarios have them, or none. */
+    private static final Set<Fault> FREQUENT = EnumSet.of(Fault.ROLLING_UPGRADE, Fault.DEAD_MEMBER, Fault.BROKEN_LINK);
+
     /** These need a cluster or a workload of a certain shape, so they come with their scenarios. */
     private static final Set<Fault> OF_SCENARIOS = EnumSet.of(
             Fault.FAR_ZONES,
@@ -129,7 +132,7 @@ public final class Swarm {
         }
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         faults.removeIf(fault -> !dice.fork("fault " + fault)
-                .chance(fault == Fault.ROLLING_UPGRADE || fault == Fault.DEAD_MEMBER ? 0.15 : faultShare));
+                .chance(FREQUENT.contains(fault) ? 0.15 : faultShare));
         dice.shuffle(faults);
         for (Fault fault : faults) {
             boolean hasRoom = !isSmall || scenario.faults().size() < MAX_SMALL_FAULTS;

@@ -14,6 +14,7 @@ import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -155,6 +156,10 @@ final class Hindrances {
             return;
         }
         ClusterView view = viewer.process().view();
+        if (!cluster.network().isConnected(viewer.id(), other.id())) {
+            add(dispensableOf(viewer.id(), other.id()), Excuse.NODE_CUT_OFF);
+            return;
+        }
         ClusterView own = other.process().view();
         NodeId id = other.id();
         boolean isKnown = view.bootId(id) == own.bootId(id)
@@ -169,6 +174,14 @@ final class Hindrances {
         SimNode blamed = blamesOther ? other : viewer;
         addIf(!view.serves(id), blamed, Excuse.NOT_IN_RING);
         addIf(recoveries.mayBeMisjudged(viewer) || recoveries.mayBeMisjudged(other), blamed, Excuse.NODE_RETURNING);
+    }
+
+    /** The link between two nodes is broken. An owner may coordinate the put, and then can't count on the other. */
+    private NodeId dispensableOf(NodeId one, NodeId other) {
+        List<NodeId> owners = asked.topology().settled().owners(request.partition());
+        return Collections.min(
+                List.of(one, other),
+                Comparator.<NodeId, Boolean>comparing(owners::contains).thenComparing(Comparator.naturalOrder()));
     }
 
     private boolean isAsked(SimNode node) {

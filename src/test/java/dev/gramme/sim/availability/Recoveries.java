@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.network.NetworkPartition;
+import dev.gramme.sim.network.Cut;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -65,7 +65,7 @@ public final class Recoveries {
         long nanos = reachesMajority(node) ? DETECTION_NANOS : MINORITY_DETECTION_NANOS;
         return !isWithin(cluster.undisturbedSinceNanos(), nanos + farNanos())
                 && cluster.network().conditions().isReliable()
-                && cluster.network().splits().stream().noneMatch(NetworkPartition::oneWay);
+                && cluster.network().splits().stream().allMatch(Cut::isClean);
     }
 
     /** Whether the other members must have confirmed the node's ring, disk and clock by now. */

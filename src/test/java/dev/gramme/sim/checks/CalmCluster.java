@@ -12,7 +12,7 @@ import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Excuse;
-import dev.gramme.sim.network.NetworkPartition;
+import dev.gramme.sim.network.Cut;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -141,13 +141,13 @@ record CalmCluster(SimCluster cluster) {
     }
 
     /**
-     * Returns the working members that the asked node can reach. Returns none during a one-way network partition,
+     * Returns the working members that the asked node can reach. Returns none during a one-way network partition or a broken link,
      * because nodes may then disagree about which others are up.
      */
     private SortedSet<NodeId> connectedTo(NodeId asked) {
         SortedSet<NodeId> connected = new TreeSet<>();
         if (!cluster.node(asked).isWorking()
-                || cluster.network().splits().stream().anyMatch(NetworkPartition::oneWay)) {
+                || !cluster.network().splits().stream().allMatch(Cut::isClean)) {
             return connected;
         }
         for (SimNode node : cluster.nodes()) {

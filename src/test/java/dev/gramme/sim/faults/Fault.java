@@ -29,6 +29,8 @@ public enum Fault {
     FLAPPING,
     /** Messages pass in one direction only between some nodes and all others. */
     ONE_WAY,
+    /** One link at a time breaks: in both directions or in one, for all messages or only for large ones. */
+    BROKEN_LINK,
     /** The connections of a node stall, then deliver everything at once. */
     STALLED_CONNECTIONS,
     /** A process crashes, loses what it had not fsynced, and starts again later. */

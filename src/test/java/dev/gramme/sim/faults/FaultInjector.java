@@ -95,6 +95,8 @@ public final class FaultInjector {
             injected.add(fault);
             if (fault == Fault.FLAPPING) {
                 flap(new NetworkPartition(pickNodes(dice, 1), false), dice);
+            } else if (fault == Fault.BROKEN_LINK) {
+                new BrokenLinks(cluster, () -> healed, dice).begin();
             } else if (fault == Fault.PAUSES_IN_TURN) {
                 pauseInTurn(dice);
             } else if (fault == Fault.ABSENCES_IN_TURN) {
@@ -267,6 +269,7 @@ public final class FaultInjector {
                     WRONG_CLOCK,
                     CLOCKS_STEP,
                     FLAPPING,
+                    BROKEN_LINK,
                     PAUSES_IN_TURN,
                     ABSENCES_IN_TURN,
                     CUT_OFF_OWNERS,

@@ -10,7 +10,7 @@ import java.util.TreeSet;
  *
  * @param stalled whether messages across the network partition arrive in order when it ends; otherwise they are lost
  */
-public record NetworkPartition(SortedSet<NodeId> side, boolean oneWay, boolean stalled) {
+public record NetworkPartition(SortedSet<NodeId> side, boolean oneWay, boolean stalled) implements Cut {
     public NetworkPartition {
         side = new TreeSet<>(side);
     }
@@ -19,9 +19,20 @@ public record NetworkPartition(SortedSet<NodeId> side, boolean oneWay, boolean s
         this(side, oneWay, false);
     }
 
-    boolean blocks(NodeId from, NodeId to) {
+    @Override
+    public boolean blocks(NodeId from, NodeId to) {
         boolean leaves = side.contains(from) && !side.contains(to);
         boolean enters = !side.contains(from) && side.contains(to);
         return leaves || (enters && !oneWay);
+    }
+
+    @Override
+    public boolean spares(int sizeBytes) {
+        return false;
+    }
+
+    @Override
+    public boolean isClean() {
+        return !oneWay;
     }
 }

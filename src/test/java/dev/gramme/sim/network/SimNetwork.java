@@ -67,7 +67,7 @@ public final class SimNetwork {
         }
     }
 
-    private record StalledMessage(NetworkPartition split, Runnable arrival) {}
+    private record StalledMessage(Cut split, Runnable arrival) {}
 
     private static final double SPLIT_NOTICE_SHARE = 0.1;
 
@@ -88,7 +88,7 @@ public final class SimNetwork {
 
     private final SortedMap<NodeId, Host> hosts = new TreeMap<>();
     private final SortedMap<NodeId, SortedMap<NodeId, Link>> links = new TreeMap<>();
-    private final List<NetworkPartition> splits = new ArrayList<>();
+    private final List<Cut> splits = new ArrayList<>();
     /** Messages on stalled connections, in the order of their arrival. */
     private final List<StalledMessage> stalledMessages = new ArrayList<>();
 
@@ -183,11 +183,11 @@ public final class SimNetwork {
         conditions = now;
     }
 
-    public void split(NetworkPartition split) {
+    public void split(Cut split) {
         splits.add(split);
     }
 
-    public void reconnect(NetworkPartition split) {
+    public void reconnect(Cut split) {
         splits.remove(split);
         List<StalledMessage> released = stalledMessages.stream()
                 .filter(each -> each.split().equals(split))
@@ -196,13 +196,18 @@ public final class SimNetwork {
         released.forEach(each -> each.arrival().run());
     }
 
-    public List<NetworkPartition> splits() {
+    public List<Cut> splits() {
         return splits;
     }
 
+    /** Whether messages of any size pass this way. */
     public boolean isConnected(NodeId from, NodeId to) {
-        for (NetworkPartition split : splits) {
-            if (split.blocks(from, to)) {
+        return carries(from, to, Integer.MAX_VALUE);
+    }
+
+    private boolean carries(NodeId from, NodeId to, int sizeBytes) {
+        for (Cut split : splits) {
+            if (split.blocks(from, to) && !split.spares(sizeBytes)) {
                 return false;
             }
         }
@@ -291,8 +296,8 @@ public final class SimNetwork {
             return;
         }
         Message message = MessageCodec.decode(packet.bytes);
-        if (!isConnected(from, to)) {
-            NetworkPartition stall = findStall(from, to);
+        if (!carries(from, to, packet.bytes.size())) {
+            Cut stall = findStall(from, to);
             if (stall != null) {
                 stalledMessages.add(new StalledMessage(
                         stall, () -> arrive(from, to, address, packet, notifiesSender, notifiesOfSplit)));
@@ -313,9 +318,10 @@ public final class SimNetwork {
         }
     }
 
-    private @Nullable NetworkPartition findStall(NodeId from, NodeId to) {
+    private @Nullable Cut findStall(NodeId from, NodeId to) {
         return splits.stream()
-                .filter(split -> split.stalled() && split.blocks(from, to))
+                .filter(split ->
+                        split instanceof NetworkPartition partition && partition.stalled() && split.blocks(from, to))
                 .findFirst()
                 .orElse(null);
     }
