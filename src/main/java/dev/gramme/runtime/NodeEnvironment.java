@@ -229,15 +229,15 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     private void saveBuckets() {
+        boolean isRetry = persistedBuckets.isBehind();
         try {
             persistedBuckets.save();
         } catch (UncheckedIOException e) {
-            // A full disk must not stop the node. It uses the properties, and after a restart it gets them again from
-            // the other nodes.
-            LOG.warnf(
-                    e,
-                    "the bucket properties could not be written to the disk; this node uses them until it is"
-                            + " restarted");
+            // A full disk must not stop the node. It uses the properties, and if it restarts before a retry has
+            // succeeded, it gets them again from the other nodes.
+            if (!isRetry) {
+                LOG.warnf(e, "the bucket properties could not be written to the disk; the node keeps trying");
+            }
         }
     }
 
@@ -308,6 +308,9 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     @Override
     public void publishSnapshot(ClusterSnapshot cluster, long nowNanos) {
         onSnapshot.accept(cluster);
+        if (persistedBuckets.isBehind()) {
+            afterWrites(this::saveBuckets);
+        }
         if (view.sites().areApart()) {
             siteMetrics.update(
                     siteTracker.update(cluster, view.sites(), storage.hints().counts(), nowNanos));

@@ -7,6 +7,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.catalogue.StoredBuckets;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +36,7 @@ final class PersistedBuckets {
 
     private final Set<String> unsaved = new HashSet<>();
     private Catalogue latest = Catalogue.EMPTY;
+    private volatile boolean isBehind;
 
     PersistedBuckets(NodeStorage storage) {
         this.storage = storage;
@@ -64,22 +66,38 @@ final class PersistedBuckets {
         changed.forEach(bucket -> unsaved.add(bucket.bucket()));
     }
 
+    /** Whether the last {@link #save} has failed, so that a restart would undo changes. Any thread may call this. */
+    boolean isBehind() {
+        return isBehind;
+    }
+
     /**
      * Writes all changes so far. Only one thread may call this.
      *
      * @return the number of bytes written
-     * @throws java.io.UncheckedIOException if the disk refuses them. The next change then tries again
+     * @throws UncheckedIOException if the disk refuses them. The next call then tries again
      */
     int save() {
         Catalogue all;
         synchronized (this) {
-            if (unsaved.isEmpty()) {
+            if (unsaved.isEmpty() && !isBehind) {
                 return 0;
             }
             all = latest;
             levels.getFirst().addAll(unsaved);
             unsaved.clear();
         }
+        try {
+            int bytes = write(all);
+            isBehind = false;
+            return bytes;
+        } catch (UncheckedIOException e) {
+            isBehind = true;
+            throw e;
+        }
+    }
+
+    private int write(Catalogue all) {
         for (int level = 0; level < levels.size(); level++) {
             Set<String> names = levels.get(level);
             if (level > 0) {

@@ -1,11 +1,15 @@
 package dev.gramme.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,14 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PersistedBucketsTest {
+    @TempDir
+    private Path temporary;
+
     private NodeStorage storage;
     private PersistedBuckets persisted;
     private Catalogue all = Catalogue.EMPTY;
     private long time;
 
     @BeforeEach
-    void open(@TempDir Path directory) {
-        storage = NodeStorage.open(Fixture.settings(directory));
+    void open() {
+        storage = NodeStorage.open(Fixture.settings(temporary.resolve("data")));
         restart();
     }
 
@@ -60,6 +67,19 @@ class PersistedBucketsTest {
                 restart();
             }
         }
+    }
+
+    @Test
+    void a_change_that_the_disk_has_refused_is_written_later_without_a_further_change() throws IOException {
+        Path detached = Files.move(temporary.resolve("data"), temporary.resolve("detached"));
+        assertThatThrownBy(() -> change(IntStream.of(1))).isInstanceOf(UncheckedIOException.class);
+        assertThat(persisted.isBehind()).isTrue();
+        Files.move(detached, temporary.resolve("data"));
+
+        persisted.save();
+
+        assertThat(persisted.isBehind()).isFalse();
+        restart();
     }
 
     @Test
