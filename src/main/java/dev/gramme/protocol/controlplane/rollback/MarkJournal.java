@@ -87,6 +87,13 @@ final class MarkJournal {
         }
     }
 
+    /** A member has announced this format. If it has gone back to an older version, a mark may never follow. */
+    void limitFormat(NodeId member, int format) {
+        if (latest.ofMembers().containsKey(member) && format < latest.formatOf(member)) {
+            change(latest.with(member, latest.of(member), format), /* isUrgent= */ true);
+        }
+    }
+
     void retain(Collection<NodeId> members) {
         latest = latest.retaining(members);
     }

@@ -41,6 +41,7 @@ public final class RollbackCheck {
     private Topology topology;
     private long deadlineNanos = NEVER;
     private long deadlineAloneNanos = NEVER;
+    private long lastMemberChanges = -1;
     private boolean hasHeardEnough;
     private boolean hasWaitedAlone;
     private boolean isActorSettled;
@@ -139,6 +140,10 @@ public final class RollbackCheck {
         if (!current.equals(topology)) {
             topology = current;
             findWitnesses();
+        }
+        if (swim.changes() != lastMemberChanges) {
+            lastMemberChanges = swim.changes();
+            swim.records().forEach((member, record) -> journal.limitFormat(member, record.wireFormat()));
         }
         journal.writeIfDue(nowNanos, effects);
         DiskMark latest = journal.durable().latestOf(bootId);

@@ -18,7 +18,8 @@ import java.util.TreeMap;
  *
  * @param own the last mark of each of its runs in the current generation, the oldest first
  * @param ofMembers the latest mark of each other member
- * @param formats the newest message format of each member when it made that mark; none in the file of version 0.6
+ * @param formats the newest message format of each member when it made that mark, or an older one that it has
+ *     announced since; none in the file of version 0.6
  */
 public record SavedMarks(
         List<DiskMark> own, SortedMap<NodeId, DiskMark> ofMembers, SortedMap<NodeId, Integer> formats) {
@@ -59,7 +60,7 @@ public record SavedMarks(
         return ofMembers.getOrDefault(member, DiskMark.NONE);
     }
 
-    /** Returns a message format that the member understood when it made its mark, if there is a mark of it. */
+    /** Returns a message format that the member understood when it was last heard of, if there is a mark of it. */
     int formatOf(NodeId member) {
         return formats.getOrDefault(member, Formats.DISK_MARKS);
     }
