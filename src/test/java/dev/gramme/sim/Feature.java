@@ -47,6 +47,8 @@ public enum Feature {
     STRICT_BUCKETS,
     RECORDS,
     INDEXES,
+    /** After the clients have stopped, an hour passes and then a day, so that timers fire by themselves. */
+    IDLE_DAY,
     /** One bucket has a change stream. */
     STREAMS;
 

@@ -14,6 +14,7 @@ import dev.gramme.sim.changes.StreamedBucket;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.checks.ReachableQuorumsSucceed;
+import dev.gramme.sim.checks.UpkeepRunsByItself;
 import dev.gramme.sim.checks.history.Checker;
 import dev.gramme.sim.checks.history.DotsAreUnique;
 import dev.gramme.sim.clients.AgingClient;
@@ -182,7 +183,17 @@ public final class Simulation {
         cluster.separation().checkOneId(cluster);
         cluster.readability().hintsDelivered();
         traffic.checkByRequests();
+        if (cluster.scenario().has(Feature.IDLE_DAY)) {
+            passIdleDay(traffic);
+        }
         check(new FinalReads(cluster).read());
+    }
+
+    /** Whatever the nodes do on their own in a day must leave the data as it was. */
+    private void passIdleDay(Traffic traffic) {
+        report(UpkeepRunsByItself.class, new UpkeepRunsByItself(cluster).passDay());
+        report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
+        traffic.checkIndexesAndStrongKeysAgain();
     }
 
     private boolean reportsEarly(Class<?> checker) {

@@ -27,17 +27,18 @@ public final class Swarm {
      * The shares of the features that are no workloads. Limits cost no CPU time, so seeds draw them often. Tiny queues
      * are rare, since they refuse most requests.
      */
-    private static final Map<Feature, Double> OWN_SHARES = Map.of(
-            Feature.SLOW_READS, 0.4,
-            Feature.SHORT_MEMORIES, 0.4,
-            Feature.SMALL_PAGES, 0.4,
-            Feature.LATE_TIMERS, 0.6,
-            Feature.STEADY_CLIENT, 0.9,
-            Feature.RARE_TICKS, 0.8,
-            Feature.FEW_PARTITIONS, 0.8,
-            Feature.TINY_QUEUES, 0.04,
-            Feature.FEW_CLIENTS, 0.0,
-            Feature.NO_BACKUPS, 0.0);
+    private static final Map<Feature, Double> OWN_SHARES = Map.ofEntries(
+            Map.entry(Feature.SLOW_READS, 0.4),
+            Map.entry(Feature.SHORT_MEMORIES, 0.4),
+            Map.entry(Feature.SMALL_PAGES, 0.4),
+            Map.entry(Feature.LATE_TIMERS, 0.6),
+            Map.entry(Feature.STEADY_CLIENT, 0.9),
+            Map.entry(Feature.RARE_TICKS, 0.8),
+            Map.entry(Feature.FEW_PARTITIONS, 0.8),
+            Map.entry(Feature.TINY_QUEUES, 0.04),
+            Map.entry(Feature.IDLE_DAY, 0.15),
+            Map.entry(Feature.FEW_CLIENTS, 0.0),
+            Map.entry(Feature.NO_BACKUPS, 0.0));
 
     private static final List<Double> FEATURE_SHARES = List.of(0.05, 0.15, 0.35);
     private static final List<Double> FAULT_SHARES = List.of(0.02, 0.04, 0.08, 0.16);
@@ -131,8 +132,7 @@ public final class Swarm {
             scenario = scenario.plus(feature);
         }
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
-        faults.removeIf(fault -> !dice.fork("fault " + fault)
-                .chance(FREQUENT.contains(fault) ? 0.15 : faultShare));
+        faults.removeIf(fault -> !dice.fork("fault " + fault).chance(FREQUENT.contains(fault) ? 0.15 : faultShare));
         dice.shuffle(faults);
         for (Fault fault : faults) {
             boolean hasRoom = !isSmall || scenario.faults().size() < MAX_SMALL_FAULTS;
@@ -236,8 +236,14 @@ public final class Swarm {
         return switch (feature) {
             case SLOW_READS, LATE_TIMERS, TINY_QUEUES, SHORT_MEMORIES, SMALL_PAGES, DOCUMENTS, STRONG_KEYS ->
                 Formats.FIRST;
-            case RARE_TICKS, FEW_PARTITIONS, FEW_CLIENTS, NO_BACKUPS, STRICT_BUCKETS, AGED_KEYS, STEADY_CLIENT ->
-                Formats.FIRST;
+            case RARE_TICKS,
+                    FEW_PARTITIONS,
+                    FEW_CLIENTS,
+                    NO_BACKUPS,
+                    STRICT_BUCKETS,
+                    AGED_KEYS,
+                    STEADY_CLIENT,
+                    IDLE_DAY -> Formats.FIRST;
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;

@@ -166,6 +166,11 @@ final class Traffic {
         tables.forEach(each -> report.accept(OnlyDueItemsVanish.class, each.lostItems()));
     }
 
+    void checkIndexesAndStrongKeysAgain() {
+        report.accept(IndexesEqualTheirValues.class, new IndexesEqualTheirValues(cluster, indexed).await());
+        StrongClient.readAll(cluster);
+    }
+
     /** Repeats requests, and reads everything once more. */
     void checkByRequests() {
         report.accept(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));

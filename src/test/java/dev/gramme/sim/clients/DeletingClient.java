@@ -85,7 +85,7 @@ public final class DeletingClient implements LocalClient {
                                 command.key(),
                                 Actions.isDelete(command),
                                 cluster.history().pastOf(command),
-                                0));
+                                command.options().ttlSeconds()));
         PutCommand named = new PutCommand(
                 command.key(),
                 command.seen(),

@@ -37,11 +37,16 @@ public final class Timeline {
         after(atNanos - nowNanos, action);
     }
 
+    /** Lets time pass in which nothing runs. The events that fall due meanwhile run late, in their order. */
+    public void skip(long nanos) {
+        nowNanos += nanos;
+    }
+
     /** Runs all events up to this time, then sets the clock to it. */
     public void runUntil(long untilNanos) {
         while (!entries.isEmpty() && entries.peek().atNanos() <= untilNanos) {
             Entry next = entries.poll();
-            nowNanos = next.atNanos();
+            nowNanos = Math.max(nowNanos, next.atNanos());
             next.action().run();
         }
         nowNanos = Math.max(nowNanos, untilNanos);

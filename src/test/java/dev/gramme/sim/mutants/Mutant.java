@@ -31,6 +31,7 @@ import dev.gramme.sim.checks.SitesWaitForNoOther;
 import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.sim.checks.TimeFollowsMajority;
 import dev.gramme.sim.checks.TransactionsAreSerializable;
+import dev.gramme.sim.checks.UpkeepRunsByItself;
 import dev.gramme.sim.checks.VotesAreDurable;
 import dev.gramme.sim.checks.WritesStayReadable;
 import dev.gramme.sim.checks.history.AcknowledgedWritesSurvive;
@@ -151,6 +152,10 @@ enum Mutant {
             "tombstone purges despite isolated nodes",
             DeletedValuesStayDeleted.class,
             PurgeMutants.PromisesDespiteHints::new),
+    PURGES_NOTHING(
+            "no faults + IDLE_DAY + FEW_CLIENTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 3 seconds",
+            UpkeepRunsByItself.class,
+            PurgeMutants.PurgesNothing::new),
     ACCEPTS_OLD_FENCES("tombstone purges", DeletedValuesStayDeleted.class, PurgeMutants.AcceptsOldFences::new),
     TRUSTS_STALE_PARTITIONS(
             "tombstone purges despite restored disk images",

@@ -63,6 +63,30 @@ final class PurgeMutants {
         }
     }
 
+    /** A node takes part in every round, but keeps the tombstones. */
+    static final class PurgesNothing implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream().map(PurgesNothing::changed).toList();
+        }
+
+        private static Effect changed(Effect effect) {
+            return effect instanceof DataEffect.Persist persist
+                    ? new DataEffect.Persist(
+                            persist.writeId(),
+                            persist.mutations().stream()
+                                    .map(PurgesNothing::withoutKeys)
+                                    .toList())
+                    : effect;
+        }
+
+        private static Mutation withoutKeys(Mutation mutation) {
+            return mutation instanceof Mutation.Purge purge
+                    ? new Mutation.Purge(purge.partition(), purge.purgedFence(), List.of())
+                    : mutation;
+        }
+    }
+
     /** A node that learns of a missed purge also discards the writes that it has minted since. */
     static final class DiscardsNewerWrites implements Tampering {
         @Override

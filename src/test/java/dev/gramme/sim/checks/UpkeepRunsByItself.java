@@ -1,0 +1,99 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.availability.Recoveries;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Write;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Lets an hour and then a day pass in a converged cluster, and checks that the nodes purge their tombstones and check
+ * their indexes without being asked. Simulating each tick would take hours, so the time is skipped, and the nodes
+ * notice a pause.
+ */
+public final class UpkeepRunsByItself {
+    private static final Duration DAY = Duration.ofDays(1);
+    private static final int MAX_SECONDS = 90;
+
+    /** More than a slow clock loses in a day. */
+    private static final long MAX_DRIFT_MILLIS = 1_800_000;
+
+    private final SimCluster cluster;
+
+    public UpkeepRunsByItself(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public List<String> passDay() {
+        skip(Duration.ofMinutes(61));
+        long passesBefore = indexPasses();
+        List<Key> deleted = deletedKeys();
+        cluster.history().tally().judged(getClass(), deleted.size());
+        skip(DAY);
+        for (int i = 0; i < MAX_SECONDS && !undone(deleted, passesBefore).isEmpty(); i++) {
+            advance(Timeline.SECOND);
+        }
+        return undone(deleted, passesBefore);
+    }
+
+    private void skip(Duration time) {
+        // Reads that are still on their way would time out.
+        advance(Timeline.SECOND);
+        cluster.trace().note(cluster.timeline().nowNanos(), "*** " + time + " pass");
+        cluster.timeline().skip(time.toNanos());
+        cluster.disturbed();
+        advance(Recoveries.DETECTION_NANOS);
+    }
+
+    private void advance(long nanos) {
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + nanos);
+    }
+
+    private List<String> undone(List<Key> deleted, long passesBefore) {
+        List<String> undone = new ArrayList<>();
+        deleted.stream()
+                .filter(key -> !cluster.mergedState(key).siblings().isEmpty())
+                .forEach(key -> undone.add("after a day, " + key + " still has " + cluster.mergedState(key)));
+        boolean hasIndexes = cluster.nodes().stream()
+                .filter(SimNode::isUp)
+                .flatMap(node -> node.buckets().values().stream())
+                .anyMatch(bucket -> !bucket.indexes().all().isEmpty());
+        if (hasIndexes && indexPasses() == passesBefore) {
+            undone.add("no index was checked for a day");
+        }
+        return undone;
+    }
+
+    /** Returns the clients' keys that have only tombstones, except those that a wrong clock has dated ahead. */
+    private List<Key> deletedKeys() {
+        long nowMillis = cluster.nodes().stream()
+                .filter(SimNode::isUp)
+                .mapToLong(node -> node.now().wallMillis())
+                .min()
+                .orElseThrow();
+        TreeSet<Key> keys = new TreeSet<>();
+        cluster.history().writes().stream().map(Write::key).forEach(keys::add);
+        return keys.stream()
+                .filter(key -> {
+                    List<Version> siblings = cluster.mergedState(key).siblings();
+                    return !siblings.isEmpty()
+                            && siblings.stream()
+                                    .allMatch(version -> version.content().tombstone()
+                                            && HybridLogicalClock.millis(version.time())
+                                                    < nowMillis - MAX_DRIFT_MILLIS);
+                })
+                .toList();
+    }
+
+    private long indexPasses() {
+        return cluster.metricEvents().getOrDefault(MetricEvent.INDEX_PARTITION_PASSED, 0L);
+    }
+}
