@@ -178,7 +178,7 @@ class ChangesDelayTest {
                 .put(new PutCommand(key, CausalContext.EMPTY, 0, value, RequestOptions.DEFAULT.withW(1)), any -> {});
         advance(5_000);
         owner.crash();
-        owner.saveBuckets(new TreeMap<>());
+        owner.catalogueFile().restore(new TreeMap<>());
         owner.start();
         advance(10_000);
         notifiers.clear();

@@ -52,6 +52,11 @@ public final class SettledRings extends LiveChecker {
         }
     }
 
+    /** All disks have gone back to this ring or an earlier one, so later versions may be used again. */
+    public void forgetAfter(long version) {
+        settled.tailMap(version + 1).clear();
+    }
+
     private void check(Ring ring) {
         cluster.trace().note(cluster.timeline().nowNanos(), "*** ring " + ring.version() + " is " + ring.members());
         judged();

@@ -2,6 +2,8 @@ package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
+import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.checks.RollbacksAreNoticed.Witnesses;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Restores disks from snapshots at the worst moments. */
 final class Snapshots {
@@ -109,10 +112,32 @@ final class Snapshots {
         after(500, () -> takeSnapshot(dice.chance(0.5)));
         others.forEach(node -> after(1_000 + WITNESSED_MILLIS + dice.between(0, 2_000), node::snapshotDisk));
         after(4_000 + WITNESSED_MILLIS, () -> {
-            restored.rollBackDisk(isOnlyFault() ? Witnesses.SOME : Witnesses.UNCERTAIN);
-            others.forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
-            cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
+            if (haveOneRing()) {
+                rollBackAll(isOnlyFault() ? Witnesses.SOME : Witnesses.UNCERTAIN);
+            }
         });
+    }
+
+    /** Snapshots from both sides of a ring change may form two quorums for one key, which no checker could judge. */
+    private boolean haveOneRing() {
+        List<RingSnapshot> rings = cluster.nodes().stream()
+                .flatMap(node -> Stream.ofNullable(node.topologyOfSnapshot()))
+                .map(PersistedTopology::table)
+                .toList();
+        return rings.stream()
+                .allMatch(ring -> ring.proposal() == null
+                        && ring.settled().hash() == rings.getFirst().settled().hash());
+    }
+
+    /** Nodes that were added after the snapshots get empty disks, so that nobody remembers a later ring. */
+    private void rollBackAll(Witnesses ofRestored) {
+        cluster.nodes().forEach(node -> node.rollBackDisk(node == restored ? ofRestored : Witnesses.UNCERTAIN));
+        cluster.nodes().stream()
+                .flatMap(node -> Stream.ofNullable(node.topologyOfSnapshot()))
+                .mapToLong(saved -> saved.table().settled().version())
+                .max()
+                .ifPresent(cluster.rings()::forgetAfter);
+        cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
     }
 
     /** The cluster stops for its snapshots, as before an upgrade, so that no disk has a witness. */
@@ -122,10 +147,7 @@ final class Snapshots {
             cluster.nodes().forEach(SimNode::snapshotDisk);
             cluster.nodes().forEach(SimNode::start);
         });
-        after(4_000 + WITNESSED_MILLIS, () -> {
-            cluster.nodes().forEach(node -> node.rollBackDisk(Witnesses.UNCERTAIN));
-            cluster.nodes().forEach(node -> after(dice.between(1_000, 1_500), node::start));
-        });
+        after(4_000 + WITNESSED_MILLIS, () -> rollBackAll(Witnesses.UNCERTAIN));
     }
 
     /** Other faults may keep the marks from reaching the witnesses that a script has planned. */

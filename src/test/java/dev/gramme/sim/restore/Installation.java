@@ -183,7 +183,7 @@ final class Installation {
             node.wipeDisk();
             volume.image().accept(node.disk());
             node.topologyFile().restore(volume.ring());
-            node.saveBuckets(volume.buckets());
+            node.catalogueFile().restore(volume.buckets());
             node.start();
             reportSize(node);
             pass(dice.below(1_000));

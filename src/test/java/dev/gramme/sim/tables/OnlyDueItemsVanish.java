@@ -117,10 +117,15 @@ public final class OnlyDueItemsVanish {
                 && session.endsSeconds + TableLife.RENEWAL_SECONDS >= latestSeconds) {
             return "it was renewed";
         }
-        if (session.isAfterDisabling) {
+        if (session.isAfterDisabling && !mayHaveForgottenDisabling()) {
             return "expiry was disabled before it was written";
         }
         return session.endsSeconds >= latestSeconds ? "no clock has passed its time" : null;
+    }
+
+    /** Disks that go back to snapshots may undo the change of a table, in the catalogue and in its agreement. */
+    private boolean mayHaveForgottenDisabling() {
+        return !judges(cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
     }
 
     /** Returns null if all nodes that knew the table have lost their disks. */
