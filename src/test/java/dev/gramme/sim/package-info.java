@@ -45,7 +45,7 @@
  * <caption>Faults by place</caption>
  * <tr><th>place</th><th>what can happen</th></tr>
  * <tr><td>network</td><td>messages get lost, arrive twice, late or out of order; nodes are cut off, in one direction or
- *     both; connections stall</td></tr>
+ *     both; single links break; connections stall</td></tr>
  * <tr><td>processes</td><td>crashes of one node or all, clean restarts, pauses, long absences, new addresses</td></tr>
  * <tr><td>disks</td><td>slow, full or failing disks; wiped, copied and rolled-back ones; lost hints; flipped
  *     bits</td></tr>

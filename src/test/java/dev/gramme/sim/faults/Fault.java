@@ -68,7 +68,7 @@ public enum Fault {
     RESTORE_CLEAN_SNAPSHOT,
     /** A disk is restored from a snapshot, and the only member that can tell returns later. */
     LATE_WITNESS,
-    /** All disks are restored at once, from snapshots of different moments or of the stopped cluster. */
+    /** All disks are restored at once, from snapshots of the stopped cluster, or of different moments in one ring. */
     RESTORE_ALL_SNAPSHOTS,
     /**
      * A data directory is copied after a clean stop. Later the copy replaces the directory, and the node can see that
