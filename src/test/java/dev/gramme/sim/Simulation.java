@@ -189,7 +189,7 @@ public final class Simulation {
         check(new FinalReads(cluster).read());
     }
 
-    /** Whatever the nodes do on their own in a day must leave the data as it was. */
+    /** The upkeep of a day must leave the data as it was. */
     private void passIdleDay(Traffic traffic) {
         report(UpkeepRunsByItself.class, new UpkeepRunsByItself(cluster).passDay());
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());

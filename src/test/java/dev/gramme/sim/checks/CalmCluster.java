@@ -141,8 +141,8 @@ record CalmCluster(SimCluster cluster) {
     }
 
     /**
-     * Returns the working members that the asked node can reach. Returns none during a one-way network partition or a broken link,
-     * because nodes may then disagree about which others are up.
+     * Returns the working members that the asked node can reach. Returns none during a one-way network partition or a
+     * broken link, because nodes may then disagree about which others are up.
      */
     private SortedSet<NodeId> connectedTo(NodeId asked) {
         SortedSet<NodeId> connected = new TreeSet<>();
