@@ -305,14 +305,6 @@ public final class ClusterView {
                 && serving.contains(node);
     }
 
-    /**
-     * Whether too few members are up for a quorum, and one is already down. A network partition is then likelier than
-     * an overload, so requests ask fallbacks without a budget.
-     */
-    public boolean seemsCutOff() {
-        return readsAskSuspects && !serving.stream().allMatch(this::mayAnswer);
-    }
-
     /** Returns the suspected members in order of id. Clients' requests ask them when the others are not enough. */
     public List<NodeId> suspects() {
         return suspects;

@@ -1,8 +1,11 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
+import dev.gramme.protocol.core.hedge.Backlog;
 import dev.gramme.protocol.core.hedge.Hedging;
+import dev.gramme.protocol.core.hedge.RequestKind;
 
 /**
  * The collaborators and the state that all requests of one data loop share. {@code Coordinator} creates it once, and
@@ -34,5 +37,25 @@ public record CoordinatorContext(
         Proposer proposer) {
     public NodeId self() {
         return limits.self();
+    }
+
+    /** The writes of this loop's puts and proposals that are not yet durable on this node's disk. */
+    public Backlog ownWrites() {
+        return latency.backlog(self(), RequestKind.STORE);
+    }
+
+    /**
+     * Whether a request that has timed out at one node gains nothing by turning to {@code candidate}, because several
+     * requests of its kind have timed out there too, and have waited at least half as long. Requests that are sent
+     * during this event don't change the result, so the records of a batch all get the same one.
+     *
+     * @param sentNanos when the request was sent to the silent node
+     */
+    public boolean isJustAsSlow(NodeId candidate, RequestKind kind, long sentNanos, EventContext event) {
+        long timeoutMillis =
+                limits.replicaTimeoutMillis() + event.cluster().sites().extraMillis(candidate);
+        long overdueNanos = Math.max(timeoutMillis * EventContext.NANOS_PER_MILLI, (event.nanos() - sentNanos) / 2);
+        Backlog backlog = candidate.equals(self()) ? ownWrites() : latency.backlog(candidate, kind);
+        return backlog.reachesBackTo(event.nanos() - overdueNanos);
     }
 }

@@ -1,7 +1,10 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.hedge.Backlog;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.core.hedge.UsualLatency;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,7 @@ public final class PeerLatency {
 
     private static final class Peer {
         final UsualLatency writes = new UsualLatency();
+        final Map<RequestKind, Backlog> backlogs = new EnumMap<>(RequestKind.class);
 
         int inFlight;
         long proposedBytes;
@@ -65,16 +69,19 @@ public final class PeerLatency {
     }
 
     /** A message is on its way to {@code node}. */
-    public void sent(NodeId node) {
+    public void sent(NodeId node, RequestKind kind, long nowNanos) {
         of(node).inFlight++;
+        backlog(node, kind).sent(nowNanos);
     }
 
     /** {@code node} has answered a message, or its answer is no longer waited for. */
-    public void ended(NodeId node) {
-        Peer peer = of(node);
-        if (--peer.inFlight < 0) {
-            throw new IllegalStateException("more answers than messages: " + node);
-        }
+    public void ended(NodeId node, RequestKind kind) {
+        backlog(node, kind).ended();
+        of(node).inFlight--;
+    }
+
+    Backlog backlog(NodeId node, RequestKind kind) {
+        return of(node).backlogs.computeIfAbsent(kind, first -> new Backlog());
     }
 
     /** Records that {@code node} has taken {@code nanos} to answer a read. */

@@ -268,6 +268,7 @@ final class Round extends Operation {
         lastBallot = asked.ballot();
         pollOpenedNanos = event.nanos();
         timers.pollOpened(event);
+        context.ownWrites().sent(event.nanos());
         // A new ballot always changes the state, so there is a write to wait for.
         event.out().await(Objects.requireNonNull(cast.writeId()), new OwnVote(lastBallot, vote, event.nanos()));
         return cast;
@@ -296,6 +297,7 @@ final class Round extends Operation {
 
         @Override
         public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
+            context.ownWrites().ended();
             long latencyNanos = proposer.voteLatency().ended(beganNanos, event.nanos());
             if (isAwaited()) {
                 timers.ownVoteEnded(latencyNanos, event);

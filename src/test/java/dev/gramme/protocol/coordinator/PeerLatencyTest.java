@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import org.junit.jupiter.api.Test;
 
 class PeerLatencyTest {
@@ -14,14 +15,14 @@ class PeerLatencyTest {
 
     @Test
     void a_peer_has_room_for_a_limited_number_of_unanswered_messages() {
-        latency.sent(PEER);
+        latency.sent(PEER, RequestKind.STORE, 0);
         assertTrue(latency.hasRoom(PEER));
-        latency.sent(PEER);
+        latency.sent(PEER, RequestKind.STORE, 0);
         assertFalse(latency.hasRoom(PEER));
-        latency.ended(PEER);
+        latency.ended(PEER, RequestKind.STORE);
         assertTrue(latency.hasRoom(PEER));
-        latency.ended(PEER);
-        assertThrows(IllegalStateException.class, () -> latency.ended(PEER));
+        latency.ended(PEER, RequestKind.STORE);
+        assertThrows(IllegalStateException.class, () -> latency.ended(PEER, RequestKind.STORE));
     }
 
     @Test

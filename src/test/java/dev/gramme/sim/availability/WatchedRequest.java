@@ -192,15 +192,6 @@ public final class WatchedRequest {
         boolean needsLastResorts =
                 needs.stream().anyMatch(need -> count(need.owners(), this::isTrusted) < need.count());
         WorstCase worst = worstCase(needsLastResorts);
-        boolean hearsNoPeer = count(owners(), node -> isTrusted(node) && !node.equals(asked.node())) == 0;
-        if (!request.isPut()
-                && !needsOwners()
-                && needsLastResorts
-                && hearsNoPeer
-                && worst.silentOwners() + worst.silentOthers() > 0) {
-            // This looks like an overload, so the get asks fallbacks only while the budget for hedges lasts.
-            return Excuse.OVERLOADED;
-        }
         boolean mayTakeOver = owners().contains(asked.node()) || needsLastResorts;
         if (request.mayBeInvalid() && mayTakeOver && worst.silentOwners() + worst.refusing() > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".

@@ -50,7 +50,7 @@ public enum Excuse {
     NOT_IN_RING,
     /** The deadline left no time to try the hindered nodes first. */
     DEADLINE_TOO_SHORT,
-    /** Queues were so short that a node could refuse any request, or all other owners were silent as in an overload. */
+    /** Queues were so short that a node could refuse any request. */
     OVERLOADED,
     /** The store refused the write itself, such as the late copy of a hedged one. */
     WRITE_REFUSED,

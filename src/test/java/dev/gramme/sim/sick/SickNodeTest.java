@@ -82,6 +82,7 @@ class SickNodeTest {
         run.load(nodes, List.of(Request.PUT), 4_000);
         run.pass(6_000);
 
+        assertThat(run.count(MetricEvent.PUT_FORWARD_RETRIED)).isLessThan(run.samples.size() / 4);
         assertThat(run.count(MetricEvent.FALLBACK_ASKED)).isLessThan(run.samples.size());
         assertThat(run.samples).noneMatch(sample -> sample.nanos() == Long.MAX_VALUE);
     }

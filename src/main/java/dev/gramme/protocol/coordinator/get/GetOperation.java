@@ -276,8 +276,7 @@ public final class GetOperation extends Operation {
 
     /**
      * Whether to ask the next candidate while another is silent. That normally draws on the budget for hedges. A get
-     * that is already late may ask an owner without it, unless all gets are that slow. A fallback is free if this node
-     * seems to be cut off.
+     * that is already late may ask an owner without it, unless all gets are that slow. A fallback needs no budget.
      */
     private boolean mayAskAnother(EventContext event) {
         ReadAttempt silent = attempts.lastSilent();
@@ -290,8 +289,7 @@ public final class GetOperation extends Operation {
             return context.ownDisk().isHung() && schedule.isFallbackTime(event.nanos());
         }
         if (!replicas.isNextOwner(event)) {
-            return context.hedging().mayAskFallback(RequestKind.READ, silent.askedNanos, event.nanos())
-                    || event.cluster().view().seemsCutOff();
+            return replicas.findsFallback(silent, event);
         }
         long underLoadMillis = Math.min(
                 context.hedging().usual(RequestKind.READ).underLoadMillis(event.nanos()),

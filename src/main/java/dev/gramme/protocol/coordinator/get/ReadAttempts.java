@@ -11,6 +11,7 @@ import dev.gramme.protocol.coordinator.PeerLatency;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,7 +130,7 @@ final class ReadAttempts {
     ReadAttempt stopWaitingFor(NodeId node) {
         for (ReadAttempt attempt : all) {
             if (attempt.node.equals(node) && attempt.isWaiting()) {
-                latency.ended(node);
+                latency.ended(node, RequestKind.READ);
                 return attempt;
             }
         }
@@ -286,7 +287,7 @@ final class ReadAttempts {
     void release() {
         for (ReadAttempt attempt : all) {
             if (attempt.isWaiting()) {
-                latency.ended(attempt.node);
+                latency.ended(attempt.node, RequestKind.READ);
             }
         }
     }

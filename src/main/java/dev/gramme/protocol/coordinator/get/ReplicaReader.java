@@ -11,6 +11,7 @@ import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.Comparator;
@@ -82,6 +83,20 @@ final class ReplicaReader {
                 && context.ownDisk().isBypassed(request.key(), event.cluster());
     }
 
+    /** Moves the first candidate to the front that is not just as slow as a silent one, and returns if there is any. */
+    boolean findsFallback(ReadAttempt silent, EventContext event) {
+        for (int i = next; i < candidates.size(); i++) {
+            NodeId node = candidates.get(i);
+            boolean isStalled =
+                    node.equals(context.self()) && context.ownDisk().isBypassed(request.key(), event.cluster());
+            if (!isStalled && !context.isJustAsSlow(node, RequestKind.READ, silent.askedNanos, event)) {
+                candidates.add(next, candidates.remove(i));
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Tells {@link PeerLatency} which candidates were passed over, so that a later get tries them again. */
     void reportSkipped() {
         for (int i = next; i < candidates.size(); i++) {
@@ -100,7 +115,7 @@ final class ReplicaReader {
         if (!event.cluster().owns(node, partition)) {
             event.out().count(MetricEvent.FALLBACK_ASKED);
         }
-        context.latency().sent(node);
+        context.latency().sent(node, RequestKind.READ, event.nanos());
         // If the first replica's state is still to come, the other owners among the first R probably hold the same. So
         // a digest suffices from those in this site.
         attempt.isAskedForDigest = next <= request.needed()

@@ -82,7 +82,7 @@ final class ForwardCandidates {
 
     void stopWaitingFor(ForwardAttempt attempt) {
         silent.remove(attempt);
-        context.latency().ended(attempt.node);
+        context.latency().ended(attempt.node, attempt.kind);
         context.latency().addProposedBytes(attempt.node, -rules.proposedBytes());
     }
 
@@ -181,7 +181,7 @@ final class ForwardCandidates {
         hasSent = true;
         tried.add(candidate);
         silent.add(attempt);
-        context.latency().sent(candidate);
+        context.latency().sent(candidate, attempt.kind, event.nanos());
 
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
         KeyCommand rest = copy.withOptions(copy.options().withTimeoutMillis((int) leftMillis));

@@ -414,28 +414,19 @@ public final class ForwardedCommand extends Operation {
     }
 
     /**
-     * The last candidate has not answered in time. If all nodes are slow, a further coordinator would only add load, so
-     * the put keeps waiting unless the budget allows one. It needs no budget if this node seems to be cut off, or can
-     * store the put alone.
+     * The last candidate has not answered in time. A further one that is just as slow would only get more load, so the
+     * put passes it over, and looks again later if no other takes it.
      */
     private void timedOut(EventContext event) {
         ForwardAttempt last = candidates.silent().getLast();
-        if (context.hedging().mayAskFallback(last.kind, !request.isStrong(), last.sentNanos, event.nanos())
-                || event.cluster().view().seemsCutOff()
-                || sufficesAlone(event)) {
-            tryNext(event);
-        } else {
+        List<NodeId> nodes = ReplicaSelector.coordinators(request, event, context);
+        boolean isAnyPassedOver = nodes.removeIf(
+                node -> candidates.mayTry(node, event) && context.isJustAsSlow(node, last.kind, last.sentNanos, event));
+        tryNext(nodes, event);
+        if (isAnyPassedOver && phase == Phase.NO_CANDIDATE_LEFT) {
+            phase = Phase.WAITING;
             retryNanos = event.nanosIn(context.limits().replicaTimeoutMillis());
         }
-    }
-
-    /** Whether this node can store the put by itself. It then tries at most the other owners before it does so. */
-    private boolean sufficesAlone(EventContext event) {
-        return !request.isStrong()
-                && request.needed() == 1
-                && event.cluster().owns(context.self(), partition)
-                && !context.ownDisk().isStalled(request.key(), event.cluster())
-                && candidates.mayTry(context.self(), event);
     }
 
     private void answerIndeterminate(String why, EventContext event) {

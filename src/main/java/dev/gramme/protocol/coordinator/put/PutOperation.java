@@ -19,6 +19,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -69,8 +70,8 @@ public final class PutOperation extends Operation implements WriteWaiter {
     private final VersionSender sender;
     private final PutVerdict verdict;
 
-    /** Whether this node's write of the new version is durable. */
-    private boolean isStoredHere;
+    /** How this node's write of the new version has ended; null until then. */
+    private @Nullable ReplicaStatus ownStatus;
 
     private boolean isAnswered;
     private boolean isPastDeadline;
@@ -154,6 +155,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
         if (version.siblings() > 1) {
             event.out().count(MetricEvent.PUT_MADE_SIBLINGS);
         }
+        context.ownWrites().sent(event.nanos());
         event.out().await(version.writeId(), this);
         // If this put changes a document without reading it first, later such changes now queue up behind it.
         context.sharedVersions().written(request);
@@ -195,9 +197,14 @@ public final class PutOperation extends Operation implements WriteWaiter {
     /** Called when a write of this node, the version or a later hint, is durable or has failed. */
     @Override
     public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
-        isStoredHere |= writeId.equals(version.writeId()) && status == ReplicaStatus.OK;
+        if (writeId.equals(version.writeId())) {
+            if (ownStatus == null) {
+                context.ownWrites().ended();
+            }
+            ownStatus = status;
+        }
         // A hint here may be just a reference to this node's own copy, so it counts only if that copy is stored.
-        boolean isDurable = status == ReplicaStatus.OK && isStoredHere;
+        boolean isDurable = status == ReplicaStatus.OK && ownStatus == ReplicaStatus.OK;
         for (WriteAttempt attempt : attempts) {
             if (writeId.equals(attempt.writeId)) {
                 attempt.state = isDurable ? State.STORED : State.REFUSED;
@@ -303,7 +310,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
                 continue;
             }
             if (attempt.state == State.WAITING) {
-                sender.timedOut(attempt, isAnswered, event);
+                sender.timedOut(attempt, plan, isAnswered, event);
             } else if (context.latency().hasRoom(attempt.node)) {
                 // The attempt is NOT_YET. Its retry is LATE from the start, so that the plan does not rely on it.
                 event.out().count(MetricEvent.PUT_ASKED_AGAIN);
@@ -401,7 +408,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
     public void release() {
         for (WriteAttempt attempt : attempts) {
             if (attempt.isInFlight() && !attempt.node.equals(self)) {
-                context.latency().ended(attempt.node);
+                context.latency().ended(attempt.node, RequestKind.STORE);
             }
         }
     }

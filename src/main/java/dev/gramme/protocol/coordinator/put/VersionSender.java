@@ -97,12 +97,14 @@ final class VersionSender {
         attempt.dueNanos = event.nanosIn(Math.max(idleMillis, underLoadMillis));
     }
 
-    /** Gives up on a silent node, so that the plan looks for a fallback, unless all nodes are slow. */
-    void timedOut(WriteAttempt attempt, boolean isAnswered, EventContext event) {
+    /** Gives up on a silent node, so that the plan looks for a fallback, unless all of those are just as slow. */
+    void timedOut(WriteAttempt attempt, WritePlan plan, boolean isAnswered, EventContext event) {
         if (isAnswered && extendTimer(attempt, event)) {
             return;
         }
-        if (context.hedging().mayAskFallback(RequestKind.STORE, !isAnswered, attempt.sentNanos, event.nanos())) {
+        if (plan.findsFallback(
+                event.cluster().view(),
+                node -> context.isJustAsSlow(node, RequestKind.STORE, attempt.sentNanos, event))) {
             attempt.state = State.LATE;
         } else {
             startTimer(attempt, event);
@@ -155,7 +157,7 @@ final class VersionSender {
         }
         attempt.state = next;
         attempt.sentNanos = event.nanos();
-        context.latency().sent(attempt.node);
+        context.latency().sent(attempt.node, RequestKind.STORE, event.nanos());
         event.out().send(attempt.node, message, put.deadlineNanos());
     }
 
@@ -169,7 +171,7 @@ final class VersionSender {
     void sendWhole(WriteAttempt attempt, EventContext event) {
         if (attempt.isDelta && attempt.isInFlight()) {
             context.missedBases().add(attempt.node, key);
-            context.latency().ended(attempt.node);
+            context.latency().ended(attempt.node, RequestKind.STORE);
             startTimer(attempt, event);
             send(attempt, attempt.state, event);
         }
@@ -178,7 +180,7 @@ final class VersionSender {
     /** Records the result of a request to another node. A duplicate {@code NOT_YET} does not postpone the retry. */
     void settle(WriteAttempt attempt, State result, EventContext event) {
         if (attempt.isInFlight()) {
-            context.latency().ended(attempt.node);
+            context.latency().ended(attempt.node, RequestKind.STORE);
             if (result == State.NOT_YET) {
                 attempt.scheduleRetry(event);
             } else if (result == State.STORED) {

@@ -61,6 +61,9 @@ public final class WritePlan {
     /** The owners in any of the quorums. */
     private List<NodeId> owners;
 
+    /** The nodes that were just as slow when an attempt last timed out. They become fallbacks only after all others. */
+    private List<NodeId> slowNodes = List.of();
+
     /** Makes the first plan, in which the coordinator {@code self} stores the version too. */
     WritePlan(
             int partition,
@@ -164,6 +167,7 @@ public final class WritePlan {
         // The coordinator has a copy anyway. Nodes without a place go first, because they make further copies.
         List<NodeId> nodes = new ArrayList<>(sites.nearFirst(view.walk(partition)));
         nodes.remove(self);
+        nodes.sort(Comparator.comparing(slowNodes::contains));
         nodes.addFirst(self);
         for (boolean mayHoldPlaceAlready : new boolean[] {false, true}) {
             for (int i = 0; i < nodes.size() && isAnyOpen(); i++) {
@@ -173,6 +177,20 @@ public final class WritePlan {
                 }
             }
         }
+    }
+
+    /**
+     * Whether a node that is not just as slow can stand in for one that has timed out. If no other node is left to ask,
+     * that is the coordinator, which would keep a hint.
+     */
+    boolean findsFallback(ClusterView view, Predicate<NodeId> isJustAsSlow) {
+        List<NodeId> left = new ArrayList<>(quorum.isStrict() ? List.of() : view.walk(partition));
+        left.removeIf(node -> node.equals(self) || firstAt(node) != null || !isUsable(node, view::mayStore));
+        if (left.isEmpty() || !holdsAnyPlace(self)) {
+            left.add(self);
+        }
+        slowNodes = left.stream().filter(isJustAsSlow).toList();
+        return slowNodes.size() < left.size();
     }
 
     /** Asks the nearest node that can take the second copy, unless one that is as near is expected to have it. */

@@ -7,24 +7,15 @@ final class HedgeBudget {
     /** The size of the bucket. It covers the burst of hedges when a node suddenly stops answering. */
     static final int MOST_KEPT = 50;
 
-    /** The size of the bucket for the fallbacks of writes, which come later and so are fewer. */
-    static final int MOST_KEPT_FOR_WRITES = 30;
-
-    private final int size;
-    private double left;
-
-    HedgeBudget(int size) {
-        this.size = size;
-        this.left = size;
-    }
+    private double left = MOST_KEPT;
 
     void earn() {
-        left = Math.min(size, left + SHARE);
+        left = Math.min(MOST_KEPT, left + SHARE);
     }
 
     /** @param isEarly whether the request is only slightly late. Such hedges leave half of the bucket to the others */
     boolean take(boolean isEarly) {
-        if (left - 1 < (isEarly ? size / 2 : 0)) {
+        if (left - 1 < (isEarly ? MOST_KEPT / 2 : 0)) {
             return false;
         }
         left--;

@@ -16,20 +16,11 @@ public final class Hedging {
 
     private final Map<RequestKind, UsualLatency> usual = new EnumMap<>(RequestKind.class);
     private final SlowNodes slowNodes = new SlowNodes();
-    private final HedgeBudget budget = new HedgeBudget(HedgeBudget.MOST_KEPT);
-
-    /** Only the fallbacks of awaited writes draw on this. They also use up {@link #budget}, but don't depend on it. */
-    private final HedgeBudget writeBudget = new HedgeBudget(HedgeBudget.MOST_KEPT_FOR_WRITES);
-
-    /** When the budget last paid for a fallback, and when that request was sent. */
-    private long paidNanos;
-
-    private long paidSentNanos;
+    private final HedgeBudget budget = new HedgeBudget();
 
     /** Notes that a request begins, which adds to the budget. */
     public void earn() {
         budget.earn();
-        writeBudget.earn();
     }
 
     /** Its samples leave out the round trips to other sites, and answers that came after another node's. */
@@ -56,33 +47,6 @@ public final class Hedging {
     /** Whether an overdue request may also go to another owner. That is free if it waits for a known slow node. */
     public boolean mayHedge(NodeId silent, long sentNanos, long nowNanos) {
         return isSlow(silent, nowNanos) || budget.take(nowNanos - sentNanos < MIN_PATIENCE_NANOS);
-    }
-
-    /** Whether a request that has timed out at one node may ask a fallback. That is free while other nodes are fast. */
-    public boolean mayAskFallback(RequestKind kind, long sentNanos, long nowNanos) {
-        return mayAskFallback(kind, /* isAwaitedWrite= */ false, sentNanos, nowNanos);
-    }
-
-    /**
-     * @param isAwaitedWrite whether a client still waits for this plain write. It then has its own budget, because the
-     *     hedges of reads empty the common one just when a node has crashed
-     */
-    public boolean mayAskFallback(RequestKind kind, boolean isAwaitedWrite, long sentNanos, long nowNanos) {
-        if (usual(kind).isOutrun(sentNanos, nowNanos)) {
-            return true;
-        }
-        // The records of a batch were sent at the same time, and time out in the same event. If the budget ran out
-        // between two of them, only some would go to the fallback. So the first one pays for all.
-        if (sentNanos != paidSentNanos || nowNanos != paidNanos) {
-            boolean isPaid = budget.take(/* isEarly= */ false);
-            isPaid |= isAwaitedWrite && writeBudget.take(/* isEarly= */ false);
-            if (!isPaid) {
-                return false;
-            }
-            paidSentNanos = sentNanos;
-            paidNanos = nowNanos;
-        }
-        return true;
     }
 
     /** Notes that another node has answered a request on which {@code silent} is overdue. */

@@ -46,11 +46,6 @@ public final class UsualLatency {
         return isQuiet(nowNanos) ? 0 : patienceNanos / EventContext.NANOS_PER_MILLI;
     }
 
-    /** Whether a request from that time has waited twice as long as others that were answered meanwhile. */
-    boolean isOutrun(long sentNanos, long nowNanos) {
-        return patienceNanos > 0 && measuredNanos >= sentNanos && nowNanos - sentNanos >= 2 * meanNanos();
-    }
-
     public long meanNanos() {
         return patienceNanos / PATIENCE_FACTOR;
     }

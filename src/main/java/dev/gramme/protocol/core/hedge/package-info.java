@@ -6,9 +6,12 @@
  *   <li>A request that has taken several times the {@link UsualLatency} of its kind is <em>hedged</em>: it also goes to
  *       the next owner.
  *   <li>A node that hedges keep overtaking is asked last for a while ({@link SlowNodes}). It is never excluded.
- *   <li>Slow means slower than the others. When all nodes are slow, the usual latency grows, and until it has, hedges
- *       and fallbacks share one {@link HedgeBudget}.
+ *   <li>Slow means slower than the others. When all nodes are slow, the usual latency grows, and until it has, a
+ *       {@link HedgeBudget} limits the hedges.
  * </ol>
+ *
+ * <p>A request that has timed out at a node needs no budget. It tries each further candidate once, but passes over
+ * those whose {@link Backlog} shows that they are just as slow.
  *
  * <p>For example, the puts that n4 forwards usually take 5 ms. n1's disk stalls, so after 30 ms n4 also sends a put to
  * n2, which answers first. When that happens again within two seconds, n4 asks n1 last for 250 ms.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -55,6 +56,23 @@ class PutsAfterCrashTest {
         cluster.pass(alone.timeoutMillis());
 
         assertThat(cluster.puts.values()).hasSize(100).hasOnlyElementsOfType(PutOutcome.Written.class);
+    }
+
+    @Test
+    void any_number_of_gets_reach_the_last_fallback() {
+        NodeId asked = owners.getFirst();
+        cluster.silentlyDown(owners.get(1));
+        cluster.silentlyDown(owners.get(2));
+        cluster.silentlyDown(cluster.nonOwner(KEY));
+        useUpHedges(asked);
+        cluster.pass(1_000);
+        cluster.gets.clear();
+        for (int i = 0; i < 100; i++) {
+            cluster.send(asked, new GetCommand(KEY, RequestOptions.DEFAULT.withTimeoutMillis(1_000)));
+        }
+        cluster.pass(1_000);
+
+        assertThat(cluster.gets.values()).hasSize(100).hasOnlyElementsOfType(GetOutcome.Read.class);
     }
 
     private static PutCommand increment(String idempotencyKey) {

@@ -16,6 +16,7 @@ import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.coordinator.PeerLatency;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.testing.generators.RandomCluster;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -130,8 +131,8 @@ class WritePlanTest {
 
     @Test
     void a_node_with_too_many_unanswered_messages_is_not_asked() {
-        latency.sent(new NodeId("b"));
-        latency.sent(new NodeId("s"));
+        latency.sent(new NodeId("b"), RequestKind.STORE, 0);
+        latency.sent(new NodeId("s"), RequestKind.STORE, 0);
         begin(SETTLED, "a", 3, "abcs");
         assertThat(attempts()).containsExactly("a", "c", "a>b");
         assertThat(plan.tooFewNodes()).isEqualTo(2);

@@ -3,7 +3,6 @@ package dev.gramme.protocol.core.hedge;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HedgingTest {
@@ -66,20 +65,5 @@ class HedgingTest {
         assertThat(hedging.isSlow(PEER, 799 * MILLI)).isTrue();
         hedging.overtaken(PEER, 5_000 * MILLI);
         assertThat(hedging.isSlow(PEER, 5_000 * MILLI)).isFalse();
-    }
-
-    @Test
-    void hedges_leave_writes_a_bounded_budget_for_fallbacks() {
-        hedges(1_000, 20);
-        assertThat(IntStream.range(0, 1_000).filter(sent -> hedging.mayAskFallback(KIND, true, sent, 400 * MILLI)))
-                .hasSize(HedgeBudget.MOST_KEPT_FOR_WRITES);
-    }
-
-    @Test
-    void without_a_budget_a_fallback_is_asked_only_if_other_nodes_are_fast() {
-        hedges(1_000, 20);
-        assertThat(hedging.mayAskFallback(KIND, MILLI, 400 * MILLI)).isFalse();
-        hedging.usual(KIND).measured(MILLI, 300 * MILLI);
-        assertThat(hedging.mayAskFallback(KIND, MILLI, 400 * MILLI)).isTrue();
     }
 }

@@ -1,0 +1,38 @@
+package dev.gramme.protocol.core.hedge;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/**
+ * The requests of one kind that one node has yet to answer. It tells an overload, in which every node has overdue
+ * requests, from a crash, after which the healthy nodes have none.
+ *
+ * <p>Each answer removes the oldest entry, whichever request it belongs to. So a few lost messages don't make a node
+ * look slow while it answers others.
+ */
+public final class Backlog {
+    /** Fewer overdue requests may just have been lost. */
+    static final int OVERDUE_REQUESTS = 4;
+
+    private final Deque<Long> sentNanos = new ArrayDeque<>();
+
+    public void sent(long nowNanos) {
+        sentNanos.addLast(nowNanos);
+    }
+
+    /** A request is answered, or no longer waited for. */
+    public void ended() {
+        if (sentNanos.pollFirst() == null) {
+            throw new IllegalStateException("more answers than requests");
+        }
+    }
+
+    /** Whether several requests that were sent by this time are still unanswered. */
+    public boolean reachesBackTo(long nanos) {
+        return sentNanos.stream()
+                        .limit(OVERDUE_REQUESTS)
+                        .filter(sent -> sent <= nanos)
+                        .count()
+                == OVERDUE_REQUESTS;
+    }
+}
