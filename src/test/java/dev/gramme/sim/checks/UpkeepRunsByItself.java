@@ -21,7 +21,9 @@ import java.util.TreeSet;
  */
 public final class UpkeepRunsByItself {
     private static final Duration DAY = Duration.ofDays(1);
-    private static final int MAX_SECONDS = 90;
+    private static final Duration OVER_AN_HOUR = Duration.ofMinutes(61);
+    private static final int MAX_PASSES = 4;
+    private static final int PASS_SECONDS = 20;
 
     /** More than a slow clock loses in a day. */
     private static final long MAX_DRIFT_MILLIS = 1_800_000;
@@ -33,13 +35,20 @@ public final class UpkeepRunsByItself {
     }
 
     public List<String> passDay() {
-        skip(Duration.ofMinutes(61));
+        skip(OVER_AN_HOUR);
         long passesBefore = indexPasses();
         List<Key> deleted = deletedKeys();
         cluster.history().tally().judged(getClass(), deleted.size());
         skip(DAY);
-        for (int i = 0; i < MAX_SECONDS && !undone(deleted, passesBefore).isEmpty(); i++) {
+        for (int second = 1;
+                second < MAX_PASSES * PASS_SECONDS
+                        && !undone(deleted, passesBefore).isEmpty();
+                second++) {
             advance(Timeline.SECOND);
+            if (second % PASS_SECONDS == 0) {
+                // A pass that began before the day has missed some partitions, and the next one is minutes away.
+                skip(OVER_AN_HOUR);
+            }
         }
         return undone(deleted, passesBefore);
     }
