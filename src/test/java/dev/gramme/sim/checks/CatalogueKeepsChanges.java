@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  * each other only a small part of the catalogue for each change.
  */
 public final class CatalogueKeepsChanges {
-    private record Setting(BucketProperties asked, BucketProperty<?> named, long time, long atNanos) {}
+    /** @param isUnwritten whether the disk of the node that acknowledged it had no byte left */
+    private record Setting(
+            BucketProperties asked, BucketProperty<?> named, long time, long atNanos, boolean isUnwritten) {}
 
     private final List<Setting> settings = new ArrayList<>();
     private final List<TableAgreement.Agreed> tableChanges = new ArrayList<>();
@@ -47,8 +49,8 @@ public final class CatalogueKeepsChanges {
         sentBuckets += table.buckets().size();
     }
 
-    public void set(BucketProperties asked, BucketProperty<?> named, long time, long atNanos) {
-        settings.add(new Setting(asked, named, time, atNanos));
+    public void set(BucketProperties asked, BucketProperty<?> named, long time, long atNanos, boolean isUnwritten) {
+        settings.add(new Setting(asked, named, time, atNanos, isUnwritten));
     }
 
     public void mayDelete(BucketProperties table) {
@@ -73,7 +75,8 @@ public final class CatalogueKeepsChanges {
         for (Setting setting : settings) {
             // A property is acknowledged by the one node that was asked.
             Excuse excuse = history.losses().excuseForMissing(1, setting.atNanos(), setting.atNanos(), Long.MAX_VALUE);
-            judge(violation(setting, all), excuse, history).ifPresent(findings::add);
+            judge(violation(setting, all), setting.isUnwritten() ? Excuse.DISK_REFUSES : excuse, history)
+                    .ifPresent(findings::add);
         }
         for (TableAgreement.Agreed change : tableChanges) {
             judge(violation(change, all), history.losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null, history)

@@ -116,7 +116,8 @@ public final class CatalogueClient {
                         asked,
                         named,
                         answer.properties().timeOf(named),
-                        cluster.timeline().nowNanos());
+                        cluster.timeline().nowNanos(),
+                        cluster.node(process.node()).catalogueFile().wasRefused());
             }
         });
     }

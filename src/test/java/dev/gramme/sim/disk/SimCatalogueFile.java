@@ -17,6 +17,7 @@ public final class SimCatalogueFile {
     private SortedMap<String, BucketProperties> latest = new TreeMap<>();
     private SortedMap<String, BucketProperties> durable = latest;
     private long writtenNanos;
+    private boolean wasRefused;
     private int bootId;
 
     public SimCatalogueFile(Timeline timeline, SimDisk disk, Randomness random) {
@@ -34,11 +35,17 @@ public final class SimCatalogueFile {
         return durable;
     }
 
+    /** Whether the disk was full at the last write. */
+    public boolean wasRefused() {
+        return wasRefused;
+    }
+
     public void save(SortedMap<String, BucketProperties> buckets) {
         latest = buckets;
         writtenNanos = Math.max(writtenNanos, timeline.nowNanos() + disk.fsyncNanos(random));
         afterWrites(() -> {
-            if (!write(buckets)) {
+            write(buckets);
+            if (wasRefused) {
                 retry();
             }
         });
@@ -62,11 +69,11 @@ public final class SimCatalogueFile {
         });
     }
 
-    private boolean write(SortedMap<String, BucketProperties> buckets) {
-        if (!disk.isFull()) {
+    private void write(SortedMap<String, BucketProperties> buckets) {
+        wasRefused = disk.isFull();
+        if (!wasRefused) {
             durable = buckets;
         }
-        return !disk.isFull();
     }
 
     /** A clean stop waits for the writes in progress. */
@@ -81,6 +88,7 @@ public final class SimCatalogueFile {
     public void restore(SortedMap<String, BucketProperties> earlier) {
         bootId++;
         writtenNanos = 0;
+        wasRefused = false;
         durable = earlier;
         latest = earlier;
     }
