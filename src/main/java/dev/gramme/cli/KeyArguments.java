@@ -36,15 +36,15 @@ public final class KeyArguments {
     @Mixin
     public TableFlag tableFlag = new TableFlag();
 
-    public NamedBucket forReading(RestClient nodes, Duration patience) {
+    public NamedBucket forReading(RestClient nodes, Duration timeout) {
         // A usage error comes before any request.
         sortKey();
-        return tableFlag.forReading(bucket, nodes, patience);
+        return tableFlag.forReading(bucket, nodes, timeout);
     }
 
-    public NamedBucket forWriting(RestClient nodes, Duration patience) {
+    public NamedBucket forWriting(RestClient nodes, Duration timeout) {
         sortKey();
-        return tableFlag.forWriting(bucket, nodes, patience);
+        return tableFlag.forWriting(bucket, nodes, timeout);
     }
 
     /**

@@ -41,9 +41,9 @@ public final class RequestFlags {
     private @Nullable String quorum;
 
     /** How long to wait for a node's response: the request's deadline, and some slack for the answer to arrive. */
-    public Duration patience() {
+    public Duration clientTimeout() {
         return timeout == null || timeout < 0
-                ? RestClient.DEFAULT_PATIENCE
+                ? RestClient.DEFAULT_TIMEOUT
                 : Duration.ofMillis(Math.min(timeout, MAX_TIMEOUT_MILLIS) + RestClient.SLACK_MILLIS);
     }
 

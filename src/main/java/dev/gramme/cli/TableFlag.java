@@ -22,12 +22,12 @@ public final class TableFlag {
     private boolean isTableHidden;
 
     public NamedBucket forReading(String name, RestClient nodes) {
-        return forReading(name, nodes, RestClient.DEFAULT_PATIENCE);
+        return forReading(name, nodes, RestClient.DEFAULT_TIMEOUT);
     }
 
-    public NamedBucket forReading(String name, RestClient nodes, Duration patience) {
+    public NamedBucket forReading(String name, RestClient nodes, Duration timeout) {
         if (isTable == null) {
-            return NamedBucket.of(name, nodes, patience, () -> hidesTable(name));
+            return NamedBucket.of(name, nodes, timeout, () -> hidesTable(name));
         }
         return isTable ? NamedBucket.requireTable(name, nodes) : new NamedBucket(name, null);
     }
@@ -44,8 +44,8 @@ public final class TableFlag {
     }
 
     /** Earlier versions changed an empty bucket instead, so an old script must not begin to change the table. */
-    public NamedBucket forWriting(String name, RestClient nodes, Duration patience) {
-        NamedBucket found = forReading(name, nodes, patience);
+    public NamedBucket forWriting(String name, RestClient nodes, Duration timeout) {
+        NamedBucket found = forReading(name, nodes, timeout);
         if (found.table() != null && isTable == null) {
             throw new UnusableSettingException(
                     name + " is a DynamoDB table, so nothing was changed. Add --table to change"

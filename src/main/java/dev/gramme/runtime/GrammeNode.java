@@ -1,7 +1,7 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.follow.ProcessStage;
 import dev.gramme.protocol.controlplane.follow.StopWait;
@@ -226,7 +226,7 @@ public class GrammeNode implements LocalNode {
         RunningNode running = runningNode;
         if (running != null) {
             running.askToStop();
-            StopWait wait = new StopWait(FollowTimings.DEFAULT.patience());
+            StopWait wait = new StopWait(FollowTimings.DEFAULT.timeout());
             while (!wait.poll(!stopReason.isEmpty(), running.mayStop(), running.hasStuckLoop())) {
                 LockSupport.parkNanos(StopWait.POLL_NANOS);
             }
@@ -306,15 +306,15 @@ public class GrammeNode implements LocalNode {
 
     @Override
     public Optional<String> rollback() {
-        return running().parts.environment.marks().rollback();
+        return running().parts.environment.epochs().rollback();
     }
 
     @Override
-    public Optional<Objection> readyObstacle() {
+    public Optional<Rejection> readyObstacle() {
         NodeParts parts = running().parts;
         return parts.following
                 .flatMap(FollowLoop::readyObstacle)
-                .or(() -> parts.vitals.unresolvedStart().map(Objection::new));
+                .or(() -> parts.vitals.unresolvedStart().map(Rejection::new));
     }
 
     @Override
@@ -333,8 +333,8 @@ public class GrammeNode implements LocalNode {
     }
 
     @Override
-    public boolean isFirstRun() {
-        return running().isFirstRun();
+    public boolean isFirstBoot() {
+        return running().isFirstBoot();
     }
 
     @Override

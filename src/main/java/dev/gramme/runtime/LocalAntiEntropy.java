@@ -118,7 +118,7 @@ final class LocalAntiEntropy implements AntiEntropy {
                 node.name(),
                 scrub.partsLeft(),
                 scrub.partsRequested(),
-                scrub.records(),
+                scrub.rows(),
                 scrub.bytes(),
                 scrub.findingCount(),
                 time(scrub.completeMillis()),

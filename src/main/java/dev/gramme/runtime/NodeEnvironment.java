@@ -10,7 +10,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.codec.AccessKeyCodec;
-import dev.gramme.protocol.controlplane.ActorFate;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
@@ -56,7 +56,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private final NodeId self;
     private final NodeStorage storage;
     private final PersistedBuckets persistedBuckets;
-    private final PersistedMarks persistedMarks;
+    private final PersistedDiskEpochs persistedEpochs;
     private final NodeMetrics metrics;
     private final BiConsumer<String, @Nullable Throwable> onStop;
     private final TopologyWriter topologyWriter;
@@ -105,7 +105,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         this.self = settings.self();
         this.storage = storage;
         this.persistedBuckets = persistedBuckets;
-        this.persistedMarks = new PersistedMarks(self, storage);
+        this.persistedEpochs = new PersistedDiskEpochs(self, storage);
         this.metrics = metrics;
         this.siteMetrics = new SiteMetrics(metrics);
         this.memberMetrics = new MemberMetrics(metrics, view);
@@ -287,8 +287,8 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     @Override
-    public void saveMarks(ControlEffect.SaveMarks write) {
-        afterWrites(() -> notifyControl(persistedMarks.save(write)));
+    public void saveEpochs(ControlEffect.SaveEpochs write) {
+        afterWrites(() -> notifyControl(persistedEpochs.save(write)));
     }
 
     @Override
@@ -297,12 +297,12 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     @Override
-    public void settleActor(ActorFate fate) {
-        afterWrites(() -> storage.settleActor(fate));
+    public void settleActor(ActorReuse actorReuse) {
+        afterWrites(() -> storage.settleActor(actorReuse));
     }
 
-    PersistedMarks marks() {
-        return persistedMarks;
+    PersistedDiskEpochs epochs() {
+        return persistedEpochs;
     }
 
     @Override
@@ -325,7 +325,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     @Override
     public void observed(MetricEvent metricEvent, long amount) {
         if (metricEvent == MetricEvent.STRAY_WRITE_SAVED) {
-            reports().strayWriteSaved();
+            reports().unorderedWriteSaved();
         }
         metrics.observed(metricEvent, amount);
         // A transaction writes its values after its commit, so a backup at this moment might see only some of them.
@@ -339,7 +339,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         try {
             if (connections != null && !hasFailed.getAndSet(true)) {
                 PeerTransport transport = bridge().transport();
-                transport.peers().keySet().forEach(peer -> transport.send(peer, Absences.lastWords(reason)));
+                transport.peers().keySet().forEach(peer -> transport.send(peer, Absences.fatalError(reason)));
             }
         } finally {
             onStop.accept(reason, cause);

@@ -127,7 +127,7 @@ final class NodeParts {
         StoredAccessKeys accessKeys = storedAccessKeys(newKeys, controlSettings.bootId());
         PersistedBuckets persistedBuckets = new PersistedBuckets(storage);
         ControlPlane controlPlane = new ControlPlane(
-                controlSettings, persistedBuckets.load(), accessKeys, PersistedMarks.load(storage), persistedTopology);
+                controlSettings, persistedBuckets.load(), accessKeys, PersistedDiskEpochs.load(storage), persistedTopology);
         environment = new NodeEnvironment(
                 settings,
                 storage,
@@ -309,7 +309,7 @@ final class NodeParts {
         antiEntropy.repairs().register(metrics);
         new BackgroundMetrics(background, metrics).register();
         antiEntropy.purges().register(metrics);
-        environment.marks().register(metrics);
+        environment.epochs().register(metrics);
         openAccess.register(metrics);
         backupAge.register(metrics);
         following.ifPresent(loop -> loop.register(metrics));

@@ -78,7 +78,7 @@ final class ProblemSources {
                     (text.startsWith(MemberWarnings.DUPLICATE) ? Rule.DUPLICATE_ID : Rule.NODE_PROBLEM).problem(text));
         }
         vitals.shutOut().map(Rule.NOT_ACCEPTED::problem).ifPresent(problems::add);
-        cluster.disputes().problem().map(Rule.FOREIGN_VOLUME::problem).ifPresent(problems::add);
+        cluster.rejectedPeers().problem().map(Rule.FOREIGN_VOLUME::problem).ifPresent(problems::add);
         vitals.inboundBlock().map(Rule.INBOUND_BLOCKED::problem).ifPresent(problems::add);
         vitals.largeMessageBlock().map(Rule.LARGE_MESSAGES_LOST::problem).ifPresent(problems::add);
         vitals.unresolvedStart().map(Rule.NAME_NOT_RESOLVED::problem).ifPresent(problems::add);
@@ -86,8 +86,8 @@ final class ProblemSources {
         if (!antiEntropy.lostPartitions().isEmpty()) {
             problems.add(Rule.DATA_LOST.problem(AntiEntropy.DATA_LOST));
         }
-        environment.marks().rollback().map(Rule.DISK_ROLLED_BACK::problem).ifPresent(problems::add);
-        environment.reports().strayWrites().map(Rule.STRAY_WRITES::problem).ifPresent(problems::add);
+        environment.epochs().rollback().map(Rule.DISK_ROLLED_BACK::problem).ifPresent(problems::add);
+        environment.reports().unorderedWrites().map(Rule.STRAY_WRITES::problem).ifPresent(problems::add);
         if (vitals.isolation().isEmpty()) {
             // Its advice is to remove the missing owners, which is wrong if this node is the one that is cut off.
             antiEntropy.rebuild().obstacle().map(Rule.NODE_PROBLEM::problem).ifPresent(problems::add);
@@ -112,7 +112,7 @@ final class ProblemSources {
     /** Adds what is worth a look, but fails no health check: an empty directory is also how a disk is replaced. */
     List<NodeProblem> forDoctor() {
         List<NodeProblem> problems = problems();
-        environment.marks().emptyStart().map(Rule.EMPTY_DIRECTORY::problem).ifPresent(problems::add);
+        environment.epochs().emptyStart().map(Rule.EMPTY_DIRECTORY::problem).ifPresent(problems::add);
         return problems;
     }
 

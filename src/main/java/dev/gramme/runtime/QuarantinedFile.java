@@ -6,9 +6,9 @@ import dev.gramme.storage.file.LastCommit;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateKeys;
-import dev.gramme.storage.run.IntactStates;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.IntactStates;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,7 +95,7 @@ public final class QuarantinedFile {
 
     private boolean read(long block, Pages pages) throws IOException, InterruptedException {
         try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(path, new StateFile.FileVersion(0, 0, block))) {
-            RunFile file = RunFile.openReadOnly(path, source, partitions);
+            PartitionFile file = PartitionFile.openReadOnly(path, source, partitions);
             if (file == null) {
                 throw new IOException(path + " is not a partition file, or its table of contents is damaged");
             }

@@ -42,7 +42,7 @@ final class RingMetrics {
         cluster(
                 "gramme.foreign.nodes",
                 "Nodes with which this one exchanges no data, because their data directories do not belong together",
-                c -> c.disputes().reasons().size());
+                c -> c.rejectedPeers().reasons().size());
         cluster(
                 "gramme.ring.changing",
                 "1 while the ring is changing, else 0",
@@ -80,7 +80,7 @@ final class RingMetrics {
 
     private static boolean isRestarting(MemberState member) {
         return member.liveness() == Liveness.State.DOWN
-                && member.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART;
+                && member.servingState() == MemberDescriptor.ServingState.LEAVING_FOR_RESTART;
     }
 
     private void members(String state, Predicate<MemberState> counted) {

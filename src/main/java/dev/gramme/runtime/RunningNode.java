@@ -168,7 +168,7 @@ final class RunningNode {
         return parts.settings.self();
     }
 
-    boolean isFirstRun() {
+    boolean isFirstBoot() {
         return parts.persistedTopology == null;
     }
 
@@ -215,7 +215,7 @@ final class RunningNode {
                 problems,
                 parts.backupAge.last(),
                 parts.backupAge.lastFailed(),
-                isFirstRun(),
+                isFirstBoot(),
                 parts.vitals);
     }
 

@@ -31,12 +31,12 @@ final class SettingsWatch implements AutoCloseable {
             new ClusterReports.Topic<>("settings", AnnouncedSettings.class);
 
     /** One process of a node. Each start draws a new id, so a restarted node is asked again. */
-    private record Run(NodeId node, long id) {}
+    private record Boot(NodeId node, long id) {}
 
     private final RingAdmin ring;
     private final ClusterReports reports;
     private final Vertx vertx;
-    private final Map<Run, AnnouncedSettings> announced = new ConcurrentHashMap<>();
+    private final Map<Boot, AnnouncedSettings> announced = new ConcurrentHashMap<>();
     private long timer = -1;
     private List<String> logged = List.of();
 
@@ -56,26 +56,26 @@ final class SettingsWatch implements AutoCloseable {
 
     List<String> problems() {
         SortedMap<NodeId, AnnouncedSettings> nodes = new TreeMap<>();
-        for (Run run : running()) {
-            AnnouncedSettings settings = announced.get(run);
+        for (Boot boot : running()) {
+            AnnouncedSettings settings = announced.get(boot);
             if (settings != null) {
-                nodes.put(run.node(), settings);
+                nodes.put(boot.node(), settings);
             }
         }
         return SettingDisagreements.of(ring.view().topology().latest(), nodes);
     }
 
-    private Set<Run> running() {
+    private Set<Boot> running() {
         ClusterView view = ring.view();
         return ring.cluster().members().stream()
                 .filter(member ->
                         member.liveness() != Liveness.State.DOWN && view.understands(member.id(), Formats.REPORTS))
-                .map(member -> new Run(member.id(), view.bootId(member.id())))
+                .map(member -> new Boot(member.id(), view.bootId(member.id())))
                 .collect(Collectors.toSet());
     }
 
     private void askIfAnyIsNew() {
-        Set<Run> running = running();
+        Set<Boot> running = running();
         announced.keySet().retainAll(running);
         if (!announced.keySet().containsAll(running)) {
             reports.ask(TOPIC)
@@ -86,9 +86,9 @@ final class SettingsWatch implements AutoCloseable {
         }
     }
 
-    private void remember(Set<Run> asked, SortedMap<NodeId, Optional<AnnouncedSettings>> answers) {
-        for (Run run : asked) {
-            answers.getOrDefault(run.node(), Optional.empty()).ifPresent(settings -> announced.put(run, settings));
+    private void remember(Set<Boot> asked, SortedMap<NodeId, Optional<AnnouncedSettings>> answers) {
+        for (Boot boot : asked) {
+            answers.getOrDefault(boot.node(), Optional.empty()).ifPresent(settings -> announced.put(boot, settings));
         }
         logNewProblems();
     }

@@ -53,7 +53,7 @@ final class StorageMetrics {
                 "gramme.partitions.lost",
                 "Partitions of this node of which all owners have lost data, until an operator accepts the loss",
                 () -> antiEntropy.lostPartitions().size());
-        counter("gramme.log.forces", "Fsyncs of the commit log", StorageStatus::logForces);
+        counter("gramme.log.forces", "Fsyncs of the commit log", StorageStatus::logFsyncs);
         counter(
                 "gramme.checkpoints",
                 "Checkpoints: times that the memtables were written to the partitions' files",
@@ -84,7 +84,7 @@ final class StorageMetrics {
                 s -> s.unavailableFiles().size());
         registerLogPauses();
         registerFiles();
-        scrub("gramme.scrub.records", "Records that the scrub has read and found intact", ScrubStatus::records);
+        scrub("gramme.scrub.records", "Records that the scrub has read and found intact", ScrubStatus::rows);
         scrub("gramme.scrub.bytes", "Bytes that the scrub has read from the disk", ScrubStatus::bytes);
         scrub("gramme.scrub.findings", "Damaged places that the scrub has found", ScrubStatus::findingCount);
         metrics.gauge(
@@ -128,7 +128,7 @@ final class StorageMetrics {
         metrics.gauge(
                 "gramme.runs",
                 "Sorted runs in the partitions' files",
-                () -> storage.fileStatus().runs());
+                () -> storage.fileStatus().sstables());
         metrics.counter(
                 "gramme.merges",
                 "Finished merges of runs, and copies of whole files",

@@ -4,7 +4,7 @@ import dev.gramme.model.version.ActorLine;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Invariants;
-import dev.gramme.protocol.controlplane.ActorFate;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
@@ -126,12 +126,12 @@ final class ActorCounters implements DotSource {
     }
 
     /** Ends the provisional actor, if there is one. The last run's actor resumes, or a new one replaces both. */
-    synchronized void settle(ActorFate fate) {
+    synchronized void settle(ActorReuse actorReuse) {
         Counter waiting = suspended;
         if (waiting == null) {
             return;
         }
-        OptionalLong skipped = fate.skippedCounters(directory.stoppedMicros());
+        OptionalLong skipped = actorReuse.skippedCounters(directory.stoppedMicros());
         if (skipped.isEmpty()) {
             renewActor();
             return;
@@ -220,7 +220,7 @@ final class ActorCounters implements DotSource {
     /** Saves the last counters for the next start. No dot may be minted after that. */
     synchronized void close() throws IOException {
         isClosed = true;
-        settle(ActorFate.RENEW);
+        settle(ActorReuse.RENEW);
         renewHintIfNeeded();
         directory.saveActors(new Actors(owner.actor, owner.last.get(), hint.actor, hint.last.get()));
     }

@@ -5,7 +5,7 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.ReadError;
 import dev.gramme.storage.log.CommitLog;
-import dev.gramme.storage.log.LogRecord;
+import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.MemtableFlusher;
@@ -58,7 +58,7 @@ final class Checkpoint {
     private final SpaceMonitor space;
     private final List<Path> damagedSegments;
     private final CheckpointChoice choice;
-    private final CheckpointFileWriter mark;
+    private final CheckpointFileWriter checkpointFile;
 
     private volatile long flushedNanos = System.nanoTime();
 
@@ -84,11 +84,11 @@ final class Checkpoint {
         this.pace = pace;
         this.space = space;
         this.damagedSegments = damagedSegments;
-        this.mark = new CheckpointFileWriter(stores, marked, writer);
+        this.checkpointFile = new CheckpointFileWriter(stores, marked, writer);
     }
 
-    boolean hasMark() {
-        return mark.hasWritten();
+    boolean hasCheckpointFile() {
+        return checkpointFile.hasWritten();
     }
 
     /** When all memtables were last written to the files. */
@@ -117,12 +117,12 @@ final class Checkpoint {
             // After begin(), a mark omits the files of dropped partitions, but the drops may not be fsynced until the
             // roll. If a merge wrote a mark in between, a power failure could undo a drop and still lose its file. The
             // lock prevents that.
-            synchronized (mark) {
+            synchronized (checkpointFile) {
                 flusher.begin();
                 nextSegment = log.roll();
             }
             // Read after the roll, to include all promises in the segments that this checkpoint deletes.
-            mark.notePromisedFences();
+            checkpointFile.notePromisedFences();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             return false;
@@ -140,7 +140,7 @@ final class Checkpoint {
         }
         try {
             NeededSegments needed = choice.needed();
-            mark.write(needed);
+            checkpointFile.write(needed);
             dropSegments(needed.first());
         } catch (IOException failure) {
             fail(context.directory().checkpointFile(), "could not be written", failure);
@@ -167,9 +167,9 @@ final class Checkpoint {
     }
 
     /** Writes the mark in the middle of a checkpoint, without releasing any log segment. Returns whether it could. */
-    private boolean writeMarkEarly() {
+    private boolean writeCheckpointFileEarly() {
         try {
-            mark.rewrite();
+            checkpointFile.rewrite();
             return true;
         } catch (IOException failure) {
             fail(context.directory().checkpointFile(), "could not be written", failure);
@@ -185,8 +185,8 @@ final class Checkpoint {
     private boolean markRemovedFiles(BitSet chosen) {
         boolean isAnyMarked = chosen.stream()
                 .anyMatch(partition ->
-                        flusher.removesFile(partition) && context.marked().mayName(partition));
-        return !isAnyMarked || writeMarkEarly() || writer.isFull();
+                        flusher.removesFile(partition) && context.checkpointed().mayName(partition));
+        return !isAnyMarked || writeCheckpointFileEarly() || writer.isFull();
     }
 
     /**
@@ -194,7 +194,7 @@ final class Checkpoint {
      * crash could leave neither the tombstones nor a trace of their purge. Returns false if the mark can't be written.
      */
     private boolean markPurgedFence(int partition) {
-        return !flusher.needsMark(partition) || writeMarkEarly();
+        return !flusher.needsCheckpoint(partition) || writeCheckpointFileEarly();
     }
 
     /**
@@ -262,7 +262,7 @@ final class Checkpoint {
         long firstKept = Math.min(nextSegment, CheckpointChoice.firstOfNewest(writer.written(), keptBytes));
         choice.needingOlder(partitions, firstKept)
                 .filter(partition ->
-                        flusher.repeat(partition, (mutations, done) -> log.append(LogRecord.of(mutations), done)))
+                        flusher.repeat(partition, (mutations, done) -> log.append(LogEntry.of(mutations), done)))
                 .forEach(partition -> choice.written(partition, nextSegment));
     }
 

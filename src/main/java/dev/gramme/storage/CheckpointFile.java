@@ -70,7 +70,7 @@ public record CheckpointFile(
         for (Map.Entry<Integer, StateFile.FileVersion> entry : fileVersions.entrySet()) {
             out.count(entry.getKey())
                     .varint(entry.getValue().version())
-                    .varint(entry.getValue().records())
+                    .varint(entry.getValue().rows())
                     .varint(entry.getValue().block());
         }
         writeFences(out, purgedFences);

@@ -37,9 +37,9 @@ final class CheckpointFileWriter {
         this.stores = stores;
         this.flusher = stores.states().flusher();
         this.needed = needed;
-        this.promisedFences = stores.states().promisedFences().forced();
-        this.restoreFences = stores.states().restoreFences().forced();
-        context.marked().writtenBy(() -> {
+        this.promisedFences = stores.states().promisedFences().fsynced();
+        this.restoreFences = stores.states().restoreFences().fsynced();
+        context.checkpointed().writtenBy(() -> {
             try {
                 rewrite();
             } catch (IOException failure) {
@@ -57,10 +57,10 @@ final class CheckpointFileWriter {
      * the mark has every promise in the older segments, which the checkpoint may delete.
      */
     synchronized void notePromisedFences() {
-        promisedFences = stores.states().promisedFences().forced();
+        promisedFences = stores.states().promisedFences().fsynced();
         // Read second: a promise that arrives in between must not be among the promised fences alone, where it would
         // look like that of an internal purge.
-        restoreFences = stores.states().restoreFences().forced();
+        restoreFences = stores.states().restoreFences().fsynced();
     }
 
     /** Writes the mark with the files as they are now, which still need the same segments. */
@@ -83,7 +83,7 @@ final class CheckpointFileWriter {
                 .write(context.directory().smallFile("checkpoint"));
         context.unavailableFiles().used(context.directory().checkpointFile());
         flusher.marked(purgedFences);
-        context.marked().written(versions);
+        context.checkpointed().written(versions);
         needed = nowNeeded;
         hasWritten = true;
     }

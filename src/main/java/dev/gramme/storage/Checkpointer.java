@@ -106,8 +106,8 @@ public final class Checkpointer implements Runnable {
     }
 
     /** Whether this process has written the file {@code checkpoint}. */
-    public boolean hasMark() {
-        return checkpoint.hasMark();
+    public boolean hasCheckpointFile() {
+        return checkpoint.hasCheckpointFile();
     }
 
     /** Requests a checkpoint now, however little waits in memory. */

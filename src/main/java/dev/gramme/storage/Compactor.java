@@ -3,14 +3,14 @@ package dev.gramme.storage;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.storage.file.StoreCopy;
+import dev.gramme.storage.file.StoreRewrite;
 import dev.gramme.storage.file.WriteBuffers;
 import dev.gramme.storage.log.LogPause;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.KnownFiles;
 import dev.gramme.storage.partition.PartitionCompaction;
 import dev.gramme.storage.partition.SpaceLimit;
-import dev.gramme.storage.run.FileShape;
+import dev.gramme.storage.sstable.FileShape;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Map;
@@ -130,7 +130,7 @@ final class Compactor {
             while (isMore && !stopping && log.broken().isEmpty()) {
                 isMore = tryNext();
             }
-            pace.setWaitingRuns(0);
+            pace.setWaitingSstables(0);
             isSleeping = true;
             if (!hasNews && !stopping) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SLEEP_MILLIS));
@@ -224,7 +224,7 @@ final class Compactor {
             adjustPace(task, budget, mergeRoom);
             pace.setBudget(budgets.get(task.work()));
             long bytes = compaction.bytes(task);
-            compaction.run(task, new Steps(task, mergeRoom, task, bytes, task.isCopy() ? 0 : bytes));
+            compaction.run(task, new Steps(task, mergeRoom, task, bytes, task.isRewrite() ? 0 : bytes));
             isDone = true;
             pace.restAfterFile();
         } finally {
@@ -237,7 +237,7 @@ final class Compactor {
     }
 
     /** Runs between the steps of a task, or of a merge that has interrupted it. */
-    private final class Steps implements StoreCopy.Pace {
+    private final class Steps implements StoreRewrite.Pace {
         private final PartitionCompaction.Task task;
         private final long mergeRoom;
         private final PartitionCompaction.Task current;
@@ -305,13 +305,13 @@ final class Compactor {
     }
 
     private void adjustPace(PartitionCompaction.Task task, DiskBudget budget, long mergeRoom) {
-        pace.setWaitingRuns(compaction.waitingRuns(mergeRoom, this::isEligible));
-        pace.setTask(known.shape(task.partition()).dueDepth(), compaction.runningCopy());
+        pace.setWaitingSstables(compaction.waitingSstables(mergeRoom, this::isEligible));
+        pace.setTask(known.shape(task.partition()).dueDepth(), compaction.runningRewrite());
         boolean isShort = compaction.freeableBytes() / (space.tightness() > 0 ? 1 : 2) > budget.headroom();
         // A full node takes only deletes, which need not be slowed down.
         pace.setSpace(
                 isShort || compaction.isBehind(WHEN_BUSY),
-                isShort && task.isCopy() && !space.isFull() ? space.tightness() : 0);
+                isShort && task.isRewrite() && !space.isFull() ? space.tightness() : 0);
     }
 
     private void reportConversion(int oldFiles) {
@@ -330,18 +330,18 @@ final class Compactor {
     }
 
     FileStatus status() {
-        int runs = 0;
+        int sstables = 0;
         long backlogBytes = 0;
         int oldFiles = 0;
         for (int partition = 0; partition < stores.context().partitions(); partition++) {
             FileShape shape = known.shape(partition);
-            runs += shape.runs();
+            sstables += shape.sstables();
             backlogBytes += shape.dueBytes();
             oldFiles += shape.isOld() ? 1 : 0;
         }
         WriteBuffers counts = stores.context().buffers();
         return new FileStatus(
-                counts.reads(), counts.readBytes(), runs, merges.get(), backlogBytes, pace.throttle(), oldFiles);
+                counts.reads(), counts.readBytes(), sstables, merges.get(), backlogBytes, pace.throttle(), oldFiles);
     }
 
     /** Leaves all work to {@link #runAll} from now on. For tests. */
@@ -358,7 +358,7 @@ final class Compactor {
             }
             postponed.clear();
         } finally {
-            pace.setWaitingRuns(0);
+            pace.setWaitingSstables(0);
         }
     }
 }

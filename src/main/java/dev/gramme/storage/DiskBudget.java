@@ -13,8 +13,8 @@ import dev.gramme.storage.directory.Ballast;
  * @param ballastBytes the size of the {@link Ballast}, which is part of the reserve
  * @param liveBytes the size of the live data in the partition files
  * @param pendingBytes what the accepted writes still need in the log and in the files
- * @param largestCopyBytes the room that is kept for copies, and for a salvage in progress
- * @param runningCopyBytes what the copies and the salvage in progress have yet to write
+ * @param largestRewriteBytes the room that is kept for copies, and for a salvage in progress
+ * @param runningRewriteBytes what the copies and the salvage in progress have yet to write
  */
 record DiskBudget(
         long baseBytes,
@@ -22,13 +22,13 @@ record DiskBudget(
         long ballastBytes,
         long liveBytes,
         long pendingBytes,
-        long largestCopyBytes,
-        long runningCopyBytes) {
+        long largestRewriteBytes,
+        long runningRewriteBytes) {
     private static final long MAX_EXTRA_RESERVE_BYTES = 1L << 30;
 
     /** Negative while the reserve is in use. */
     long headroom() {
-        return freeBytes - pendingBytes - largestCopyBytes - baseBytes - extraReserve() + ballastBytes;
+        return freeBytes - pendingBytes - largestRewriteBytes - baseBytes - extraReserve() + ballastBytes;
     }
 
     /** A larger node must store more tombstones before a copy frees anything. */
@@ -43,12 +43,12 @@ record DiskBudget(
 
     /** How much a flush or a copy may write. */
     long room() {
-        return freeBytes - runningCopyBytes - baseBytes / 64;
+        return freeBytes - runningRewriteBytes - baseBytes / 64;
     }
 
     /** How much a further copy may write. It must not make the node full, but may use the reserve if it is full. */
-    long copyRoom(boolean isFull) {
-        return isFull ? room() : Math.min(room(), headroom() + largestCopyBytes - runningCopyBytes);
+    long rewriteRoom(boolean isFull) {
+        return isFull ? room() : Math.min(room(), headroom() + largestRewriteBytes - runningRewriteBytes);
     }
 
     /** Whether another step of a merge or copy could take the room of the metadata files. */

@@ -5,7 +5,7 @@ import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.FileStamp;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.PartitionFileRescue;
@@ -51,7 +51,7 @@ final class FileWatch {
     private final DataDirectory directory;
     private final LogWriter writer;
     private final CommitLog log;
-    private final LogEndMark logEnd;
+    private final LogEndMarker logEnd;
     private final Checkpointer checkpointer;
     private final DamageReport damageReport;
     final Thread thread;
@@ -72,7 +72,7 @@ final class FileWatch {
             StateAndHintStores stores,
             LogWriter writer,
             CommitLog log,
-            LogEndMark logEnd,
+            LogEndMarker logEnd,
             Checkpointer checkpointer,
             DamageReport damageReport) {
         this.stores = stores;

@@ -67,7 +67,7 @@ final class HintCompaction {
 
     private boolean isDue(double times) {
         return hints.isWorthCompacting(times)
-                && hints.liveBytes() <= space.measure().copyRoom(space.isFull());
+                && hints.liveBytes() <= space.measure().rewriteRoom(space.isFull());
     }
 
     private void tryToCompact(double times) {

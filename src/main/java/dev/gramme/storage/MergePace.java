@@ -2,8 +2,8 @@ package dev.gramme.storage;
 
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.log.LogPause;
-import dev.gramme.storage.partition.RunningCopy;
-import dev.gramme.storage.run.MergePolicy;
+import dev.gramme.storage.partition.RunningRewrite;
+import dev.gramme.storage.sstable.MergePolicy;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
  * clients down. Nor do the runs that are being merged, however long that takes.
  */
 final class MergePace {
-    private static final int HURRY_RUNS = MergePolicy.TIER_RUNS * 3 / 2;
-    private static final int THROTTLE_RUNS = 3 * MergePolicy.TIER_RUNS;
-    private static final double THROTTLE_PER_RUN = 0.025;
+    private static final int HURRY_SSTABLES = MergePolicy.TIER_SSTABLES * 3 / 2;
+    private static final int THROTTLE_SSTABLES = 3 * MergePolicy.TIER_SSTABLES;
+    private static final double THROTTLE_PER_SSTABLE = 0.025;
     private static final double MAX_THROTTLE = 0.9;
     /** The log pauses for a part of each such period. */
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final FilePause pause;
-    private volatile int waitingRuns;
+    private volatile int waitingSstables;
     private volatile boolean isTaskUrgent;
-    private volatile double copyThrottle;
+    private volatile double rewriteThrottle;
     private volatile boolean isSpaceUrgent;
     private volatile double tightness;
 
@@ -54,34 +54,34 @@ final class MergePace {
     /**
      * Describes the task in progress.
      *
-     * @param dueRuns the overlapping runs that are due for a merge in its file, including its own
-     * @param copy null unless the task is a copy
+     * @param dueSstables the overlapping runs that are due for a merge in its file, including its own
+     * @param rewrite null unless the task is a copy
      */
-    void setTask(int dueRuns, @Nullable RunningCopy copy) {
-        isTaskUrgent = dueRuns >= HURRY_RUNS || (copy != null && copy.isCatchingUp());
-        copyThrottle = copy == null ? 0 : copy.throttle();
+    void setTask(int dueSstables, @Nullable RunningRewrite rewrite) {
+        isTaskUrgent = dueSstables >= HURRY_SSTABLES || (rewrite != null && rewrite.isCatchingUp());
+        rewriteThrottle = rewrite == null ? 0 : rewrite.throttle();
     }
 
-    /** @param runs 0 while nothing is merged, because slower writes would not help then */
-    void setWaitingRuns(int runs) {
-        waitingRuns = runs;
+    /** @param sstables 0 while nothing is merged, because slower writes would not help then */
+    void setWaitingSstables(int sstables) {
+        waitingSstables = sstables;
     }
 
     /** The share of the time for which the log pauses. */
     double throttle() {
-        return Math.clamp(Math.max(mergeThrottle(), Math.max(copyThrottle, tightness)), 0, MAX_THROTTLE);
+        return Math.clamp(Math.max(mergeThrottle(), Math.max(rewriteThrottle, tightness)), 0, MAX_THROTTLE);
     }
 
     private double mergeThrottle() {
-        return (waitingRuns - THROTTLE_RUNS) * THROTTLE_PER_RUN;
+        return (waitingSstables - THROTTLE_SSTABLES) * THROTTLE_PER_SSTABLE;
     }
 
     /** The cause that decides the {@link #throttle}. */
     LogPause reason() {
-        if (mergeThrottle() >= Math.max(copyThrottle, tightness)) {
+        if (mergeThrottle() >= Math.max(rewriteThrottle, tightness)) {
             return LogPause.MERGES;
         }
-        return copyThrottle > tightness ? LogPause.COPY : LogPause.SPACE;
+        return rewriteThrottle > tightness ? LogPause.COPY : LogPause.SPACE;
     }
 
     boolean holdsLogBack(long nowNanos) {
@@ -102,6 +102,6 @@ final class MergePace {
     }
 
     private boolean mayRest() {
-        return waitingRuns < HURRY_RUNS && !isTaskUrgent && !isSpaceUrgent;
+        return waitingSstables < HURRY_SSTABLES && !isTaskUrgent && !isSpaceUrgent;
     }
 }

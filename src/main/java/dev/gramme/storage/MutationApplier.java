@@ -9,7 +9,7 @@ import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.hint.HintStore;
 import dev.gramme.storage.hint.ReappearingHints;
 import dev.gramme.storage.hint.StoredOutbox;
-import dev.gramme.storage.log.LogRecord;
+import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.partition.PartitionMemtable;
 import dev.gramme.storage.partition.StateStore;
 import dev.gramme.storage.partition.StateUpdater;
@@ -41,12 +41,12 @@ final class MutationApplier {
      *
      * @return the callback to use for this record, which calls {@code done} in the end
      */
-    PersistCallback apply(LogRecord record, PersistCallback done) {
-        List<Mutation> mutations = record.mutations();
+    PersistCallback apply(LogEntry logEntry, PersistCallback done) {
+        List<Mutation> mutations = logEntry.mutations();
         boolean hasHints =
-                record.states().size() < mutations.size() && mutations.stream().anyMatch(ReappearingHints::isOfHint);
+                logEntry.states().size() < mutations.size() && mutations.stream().anyMatch(ReappearingHints::isOfHint);
         PersistCallback callback = hasHints ? hints.reappearing().follow(mutations, done) : done;
-        Iterator<MemtableEntry> encoded = record.states().iterator();
+        Iterator<MemtableEntry> encoded = logEntry.states().iterator();
         PartitionMemtable.Drop quarantined = null;
         for (Mutation mutation : mutations) {
             switch (mutation) {
@@ -74,9 +74,9 @@ final class MutationApplier {
      * that the key has now, which a purge, a drop or damage may have removed since the delta was made. A log record
      * that sets a key twice, purges or drops is never trusted, because it may change that state itself.
      */
-    boolean hasBases(LogRecord record) {
+    boolean hasBases(LogEntry logEntry) {
         Set<Key> earlier = new HashSet<>();
-        for (Mutation mutation : record.mutations()) {
+        for (Mutation mutation : logEntry.mutations()) {
             boolean fits = switch (mutation) {
                 case Mutation.SetState set -> earlier.add(set.key()) && hasBase(set);
                 case Mutation.Purge purge -> false;
@@ -104,7 +104,7 @@ final class MutationApplier {
      * Applies a mutation from the log, which is durable. Always returns true, which tells recovery that it was applied.
      */
     boolean replay(Mutation mutation) {
-        apply(LogRecord.of(List.of(mutation)), outcome -> {}).persisted(PersistCallback.Outcome.DURABLE);
+        apply(LogEntry.of(List.of(mutation)), outcome -> {}).persisted(PersistCallback.Outcome.DURABLE);
         return true;
     }
 
@@ -121,8 +121,8 @@ final class MutationApplier {
         states.promisedFences().promise(promise.partition(), promise.fence());
         return outcome -> {
             if (outcome == PersistCallback.Outcome.DURABLE) {
-                states.restoreFences().forced(promise.partition(), restoreFence);
-                states.promisedFences().forced(promise.partition(), promise.fence());
+                states.restoreFences().fsynced(promise.partition(), restoreFence);
+                states.promisedFences().fsynced(promise.partition(), promise.fence());
             }
             done.persisted(outcome);
         };

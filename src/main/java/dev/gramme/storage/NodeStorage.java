@@ -1,7 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.antientropy.MerkleTrees;
-import dev.gramme.protocol.controlplane.ActorFate;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Mutation;
@@ -20,7 +20,7 @@ import dev.gramme.storage.file.BackgroundReads;
 import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.FsyncTimes;
 import dev.gramme.storage.log.LogPause;
-import dev.gramme.storage.log.LogRecord;
+import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.scrub.Scrub;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -88,22 +88,22 @@ public final class NodeStorage implements AutoCloseable {
      * @param done called once, on the log's thread; or in this call, if the queue is full or the log is broken
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
-        LogRecord record = LogRecord.of(mutations);
+        LogEntry logEntry = LogEntry.of(mutations);
         // A delta is safe only if the key still has its base, so this is checked before the log record is applied.
-        if (record.hasDeltas()) {
-            engine.checkpointer.deltasLogged(record.states().stream()
+        if (logEntry.hasDeltas()) {
+            engine.checkpointer.deltasLogged(logEntry.states().stream()
                     .mapToLong(state -> state.bytes().length)
                     .sum());
-            record = applier.hasBases(record) ? record : record.whole();
+            logEntry = applier.hasBases(logEntry) ? logEntry : logEntry.whole();
         }
         // From here on every outcome must go to this callback, not to done: it also confirms or undoes drops.
-        PersistCallback callback = applier.apply(record, done);
+        PersistCallback callback = applier.apply(logEntry, done);
         engine.checkpointer.wake();
         if (engine.isBroken()) {
             callback.persisted(PersistCallback.Outcome.BROKEN);
             return;
         }
-        if (!engine.log.append(record, callback)) {
+        if (!engine.log.append(logEntry, callback)) {
             callback.persisted(PersistCallback.Outcome.FULL);
         }
     }
@@ -161,8 +161,8 @@ public final class NodeStorage implements AutoCloseable {
     }
 
     /** Does nothing if the actor has been renewed meanwhile. May wait for the disk. */
-    public void settleActor(ActorFate fate) {
-        engine.actorCounters.settle(fate);
+    public void settleActor(ActorReuse actorReuse) {
+        engine.actorCounters.settle(actorReuse);
     }
 
     public IncompletePartitionsFile incompletePartitions() {
@@ -302,12 +302,12 @@ public final class NodeStorage implements AutoCloseable {
     }
 
     /** Saves the marks by which rollbacks are detected, as {@link #saveBuckets} saves the buckets' properties. */
-    public void saveMarks(byte[] blob) {
+    public void saveEpochs(byte[] blob) {
         engine.metadataFiles.save("marks", blob);
     }
 
-    /** Returns what {@link #saveMarks} saved last, as {@link #loadBuckets} does. */
-    public byte @Nullable [] loadMarks() {
+    /** Returns what {@link #saveEpochs} saved last, as {@link #loadBuckets} does. */
+    public byte @Nullable [] loadEpochs() {
         return engine.metadataFiles.load("marks", () -> {});
     }
 

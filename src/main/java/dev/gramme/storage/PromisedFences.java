@@ -18,15 +18,15 @@ public final class PromisedFences {
     /** Includes promises that the log has not fsynced yet. */
     private final AtomicLongArray highest;
     /** Only promises that the log has fsynced. */
-    private final AtomicLongArray forced;
+    private final AtomicLongArray fsynced;
 
     /** @param saved by partition, as the checkpoint's mark has them */
     public PromisedFences(int partitions, SortedMap<Integer, PurgeFence> saved) {
         this.highest = new AtomicLongArray(partitions);
-        this.forced = new AtomicLongArray(partitions);
+        this.fsynced = new AtomicLongArray(partitions);
         saved.forEach((partition, fence) -> {
             promise(partition, fence);
-            forced(partition, fence);
+            fsynced(partition, fence);
         });
     }
 
@@ -39,16 +39,16 @@ public final class PromisedFences {
     }
 
     /** The log has fsynced this promise. */
-    void forced(int partition, PurgeFence fence) {
-        forced.accumulateAndGet(partition, fence.value(), Math::max);
+    void fsynced(int partition, PurgeFence fence) {
+        fsynced.accumulateAndGet(partition, fence.value(), Math::max);
     }
 
     /** The promises that the log has fsynced, by partition, without those that are 0. */
-    SortedMap<Integer, PurgeFence> forced() {
+    SortedMap<Integer, PurgeFence> fsynced() {
         SortedMap<Integer, PurgeFence> all = new TreeMap<>();
-        for (int partition = 0; partition < forced.length(); partition++) {
-            if (forced.get(partition) > 0) {
-                all.put(partition, PurgeFence.of(forced.get(partition)));
+        for (int partition = 0; partition < fsynced.length(); partition++) {
+            if (fsynced.get(partition) > 0) {
+                all.put(partition, PurgeFence.of(fsynced.get(partition)));
             }
         }
         return all;

@@ -1,10 +1,10 @@
 package dev.gramme.storage;
 
 import dev.gramme.storage.directory.Ballast;
-import dev.gramme.storage.file.CopyRoom;
+import dev.gramme.storage.file.RewriteRoom;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogWriter;
-import dev.gramme.storage.partition.RunningCopy;
+import dev.gramme.storage.partition.RunningRewrite;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -156,13 +156,13 @@ final class SpaceMonitor {
             live += stores.partitionFiles().known().bytes(partition);
             largest = Math.max(largest, stores.states().bytes(partition));
         }
-        RunningCopy copy = stores.partitionFiles().compaction().runningCopy();
+        RunningRewrite rewrite = stores.partitionFiles().compaction().runningRewrite();
         long free = context.disk().usableBytes(context.directory().root());
         // Copies in progress write into the room that was kept for them.
-        CopyRoom.Use hints = stores.hintFile().copyRoom();
-        long copied = copy == null ? 0 : copy.writtenBytes();
+        RewriteRoom.Use hints = stores.hintFile().rewriteRoom();
+        long copied = rewrite == null ? 0 : rewrite.writtenBytes();
         long written = copied + hints.writtenBytes();
-        long left = (copy == null ? 0 : Math.max(0, copy.expectedBytes() - copied)) + hints.leftBytes();
+        long left = (rewrite == null ? 0 : Math.max(0, rewrite.expectedBytes() - copied)) + hints.leftBytes();
         // A salvage gives nothing back, because the damaged file stays in the quarantine.
         long salvage = stores.partitionFiles().quarantine().salvageLeftBytes();
         return new DiskBudget(

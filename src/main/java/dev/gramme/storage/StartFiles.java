@@ -3,7 +3,7 @@ package dev.gramme.storage;
 import dev.gramme.storage.directory.DamagedFileException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * The metadata files that a start needs before it can replay the commit log. If one is damaged, the node assumes the
  * worst, and marks all partitions as incomplete.
  */
-record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, CheckpointFile checkpoint) {
+record StartFiles(IncompletePartitionsFile incomplete, LogEndMarker logEnd, CheckpointFile checkpoint) {
     /**
      * Reads the files.
      *
@@ -40,29 +40,29 @@ record StartFiles(IncompletePartitionsFile incomplete, LogEndMark logEnd, Checkp
         }
     }
 
-    private static LogEndMark readLogEnd(
+    private static LogEndMarker readLogEnd(
             DataDirectory directory, IncompletePartitionsFile incomplete, Consumer<String> onDamage)
             throws IOException {
         try {
-            return LogEndMark.read(directory.root());
+            return LogEndMarker.read(directory.root());
         } catch (DamagedFileException damaged) {
             incomplete.markAllIncomplete();
             onDamage.accept(String.valueOf(damaged.getMessage()));
-            return LogEndMark.create(directory.root());
+            return LogEndMarker.create(directory.root());
         }
     }
 
     private static CheckpointFile readCheckpoint(
             DataDirectory directory, IncompletePartitionsFile incomplete, int partitions, Consumer<String> onDamage)
             throws IOException {
-        CheckpointFile mark = CheckpointFile.NONE;
+        CheckpointFile checkpointFile = CheckpointFile.NONE;
         try {
-            mark = CheckpointFile.read(directory.checkpointFile());
+            checkpointFile = CheckpointFile.read(directory.checkpointFile());
         } catch (DamagedFileException damaged) {
             incomplete.markAllIncomplete();
             onDamage.accept(String.valueOf(damaged.getMessage()));
         }
-        return mark.namesAllFiles() ? mark : mark.withFiles(files(directory, partitions));
+        return checkpointFile.namesAllFiles() ? checkpointFile : checkpointFile.withFiles(files(directory, partitions));
     }
 
     /**

@@ -39,11 +39,11 @@ public record StateAndHintStores(
             Supplier<AdmittedWrites> admitted)
             throws IOException {
         Cells memory = new Cells();
-        CheckpointFile mark = startFiles.checkpoint();
+        CheckpointFile checkpointFile = startFiles.checkpoint();
         PartitionFiles files =
-                new PartitionFiles(context, mark.fileVersions(), startFiles.incomplete(), onDamagedPartition);
-        StateStore states = new StateStore(files, context.settings(), memory, mark, admitted);
-        HintFile hintFile = new HintFile(context, mark.fileVersions().get(context.partitions()), onDamagedHints);
+                new PartitionFiles(context, checkpointFile.fileVersions(), startFiles.incomplete(), onDamagedPartition);
+        StateStore states = new StateStore(files, context.settings(), memory, checkpointFile, admitted);
+        HintFile hintFile = new HintFile(context, checkpointFile.fileVersions().get(context.partitions()), onDamagedHints);
         try {
             HintStore hints = new HintStore(hintFile, context.partitions(), memory);
             return new StateAndHintStores(context, states, files, hints, hintFile, startFiles.incomplete(), memory);

@@ -4,7 +4,7 @@ import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.InnerPageCache;
-import dev.gramme.storage.file.MarkedVersions;
+import dev.gramme.storage.file.CheckpointedVersions;
 import dev.gramme.storage.file.UnavailableFiles;
 import dev.gramme.storage.file.WriteBuffers;
 import java.nio.file.Path;
@@ -16,7 +16,7 @@ import java.nio.file.Path;
  * @param disk the file operations, which tests replace by failing ones
  * @param unavailableFiles lists the files that can't be used now, but are not known to be damaged
  * @param buffers the shared write buffer, and the counts of bytes read and written
- * @param marked the version of each file to which a start after a crash returns, and which must not be overwritten
+ * @param checkpointed the version of each file to which a start after a crash returns, and which must not be overwritten
  * @param filters the cache of the partition files' Bloom filters
  */
 public record StorageContext(
@@ -25,7 +25,7 @@ public record StorageContext(
         Disk disk,
         UnavailableFiles unavailableFiles,
         WriteBuffers buffers,
-        MarkedVersions marked,
+        CheckpointedVersions checkpointed,
         FilterCache filters,
         InnerPageCache innerPages) {
     public StorageContext(StorageSettings settings, DataDirectory directory, Disk disk) {
@@ -35,7 +35,7 @@ public record StorageContext(
                 disk,
                 new UnavailableFiles(),
                 new WriteBuffers(),
-                new MarkedVersions(),
+                new CheckpointedVersions(),
                 new FilterCache(settings.memory().filterBytes()),
                 new InnerPageCache(settings.memory().innerPageBytes()));
     }

@@ -199,7 +199,7 @@ final class StorageEngine {
     }
 
     long logFsyncs() {
-        return writer.forces();
+        return writer.fsyncs();
     }
 
     FsyncTimes fsyncTimes() {
@@ -212,7 +212,7 @@ final class StorageEngine {
                 space.isFull(),
                 writer.broken(),
                 directory.cleanStart(),
-                writer.forces(),
+                writer.fsyncs(),
                 writer.bytes(),
                 writer.writtenBytes() + stores.context().buffers().writtenBytes(),
                 log.queuedMutations(),

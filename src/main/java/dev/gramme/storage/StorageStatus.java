@@ -10,7 +10,7 @@ import java.util.List;
  * @param logFailure why the log accepts nothing more, so that the node must stop; empty while it works
  * @param keepsActors whether the last run shut down cleanly and this is its directory, so that this run keeps the last
  *     run's actors
- * @param logForces fsyncs of the log in this run
+ * @param logFsyncs fsyncs of the log in this run
  * @param logBytes in all files of the log
  * @param writtenBytes to the log, the partition files and the hints in this run, in whole blocks
  * @param queuedMutations mutations that wait for the log
@@ -28,7 +28,7 @@ public record StorageStatus(
         boolean full,
         String logFailure,
         boolean keepsActors,
-        long logForces,
+        long logFsyncs,
         long logBytes,
         long writtenBytes,
         int queuedMutations,

@@ -216,13 +216,13 @@ final class Link {
 
     private void tick() {
         long silentMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - silentSinceNanos);
-        int patienceMillis = open ? bounds.silentMillis() : bounds.connectTimeoutMillis();
-        boolean isPeerPatient = answeredBytes > 0 && owner.peerFormat() >= Formats.STRIPES;
+        int timeoutMillis = open ? bounds.silentMillis() : bounds.connectTimeoutMillis();
+        boolean hasPeerLongTimeout = answeredBytes > 0 && owner.peerFormat() >= Formats.STRIPES;
         // Without an unanswered ping, this process may have paused itself.
-        if (silentMillis >= patienceMillis && !unansweredPings.isEmpty()) {
+        if (silentMillis >= timeoutMillis && !unansweredPings.isEmpty()) {
             isSilent = true;
-            end("its bridge has not answered for " + patienceMillis + " ms");
-        } else if (schedule.tick(owner.quietTicks(), isPeerPatient)) {
+            end("its bridge has not answered for " + timeoutMillis + " ms");
+        } else if (schedule.tick(owner.quietTicks(), hasPeerLongTimeout)) {
             ping();
         }
     }

@@ -59,11 +59,11 @@ public final class PingSchedule {
     /**
      * Advances by one tick, and returns whether a ping is due.
      *
-     * @param isPeerPatient whether the peer keeps this connection open for {@link #MAX_QUIET_TICKS}
+     * @param hasPeerLongTimeout whether the peer keeps this connection open for {@link #MAX_QUIET_TICKS}
      */
-    boolean tick(int quietTicks, boolean isPeerPatient) {
+    boolean tick(int quietTicks, boolean hasPeerLongTimeout) {
         tick++;
-        int period = isPeerPatient ? quietTicks : Math.min(quietTicks, IMPATIENT_QUIET_TICKS);
+        int period = hasPeerLongTimeout ? quietTicks : Math.min(quietTicks, IMPATIENT_QUIET_TICKS);
         // A period that keeps changing could skip every multiple.
         boolean hasTurn = tick % period == 0 || tick - pingedTick >= period;
         boolean isDue = hasTurn || frames > quietFrames || tick <= watchedUntilTick;

@@ -12,7 +12,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
-import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
@@ -29,7 +29,7 @@ public final class MemoryRing {
     private final Ring first;
     private final List<ClusterCommand> commands = new ArrayList<>();
     private final SortedMap<NodeId, TransitionProgress> progress = new TreeMap<>();
-    private final SortedMap<NodeId, MemberDescriptor.Standing> standings = new TreeMap<>();
+    private final SortedMap<NodeId, MemberDescriptor.ServingState> standings = new TreeMap<>();
     private Topology topology;
     /** Null while requests use {@link #topology}. */
     private @Nullable Topology stillInUse;
@@ -85,8 +85,8 @@ public final class MemoryRing {
         staged = List.of(changes);
     }
 
-    synchronized void standing(String node, MemberDescriptor.Standing standing) {
-        standings.put(new NodeId(node), standing);
+    synchronized void standing(String node, MemberDescriptor.ServingState servingState) {
+        standings.put(new NodeId(node), servingState);
     }
 
     /** Makes the ring one of other nodes only. This node stores nothing. */
@@ -146,7 +146,7 @@ public final class MemoryRing {
                 0,
                 topology.settled().ownedPartitions(id),
                 "",
-                standings.getOrDefault(id, MemberDescriptor.Standing.SERVING),
+                standings.getOrDefault(id, MemberDescriptor.ServingState.SERVING),
                 "test",
                 storedBytes,
                 progress.getOrDefault(id, TransitionProgress.NONE),
@@ -157,6 +157,6 @@ public final class MemoryRing {
                 List.of(),
                 new RingStatus(topology, progress, waitingFor, staged),
                 "00000000000c1d01",
-                Disputes.NONE);
+                RejectedPeers.NONE);
     }
 }

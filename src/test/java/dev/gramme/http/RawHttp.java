@@ -11,7 +11,7 @@ import java.util.Locale;
 
 /** Sends HTTP requests exactly as given, on one connection. Client libraries would correct them. */
 public final class RawHttp implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     private final Socket socket;
     private final InputStream in;
@@ -19,7 +19,7 @@ public final class RawHttp implements AutoCloseable {
     public RawHttp(URL server) throws IOException {
         URI uri = URI.create(server.toString());
         socket = new Socket(uri.getHost(), uri.getPort());
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         in = socket.getInputStream();
     }
 

@@ -8,7 +8,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
@@ -44,10 +44,10 @@ public class ScriptedNode implements LocalNode, RingAdmin, AntiEntropy, ClusterL
     private PurgeStatistics purges;
     private ExchangeStatistics repairs;
     private Scrub scrub;
-    private Optional<Objection> readyObstacle = Optional.empty();
+    private Optional<Rejection> readyObstacle = Optional.empty();
     private NodeState state;
     private long uptimeNanos;
-    private boolean isFirstRun;
+    private boolean isFirstBoot;
 
     public ScriptedNode() {
         List<RingMember> members = new ArrayList<>();
@@ -66,7 +66,7 @@ public class ScriptedNode implements LocalNode, RingAdmin, AntiEntropy, ClusterL
         state = new NodeState(true, true, false, true, "serving");
         // The other members never report their load, and a node that has just started would wait for that.
         uptimeNanos = 5_000_000_000L;
-        isFirstRun = false;
+        isFirstBoot = false;
         liveness.keySet().retainAll(ring.memberIds());
         cluster.reset();
         purges = new PurgeStatistics();
@@ -106,12 +106,12 @@ public class ScriptedNode implements LocalNode, RingAdmin, AntiEntropy, ClusterL
         return List.of();
     }
 
-    public synchronized void readyObstacle(Optional<Objection> next) {
+    public synchronized void readyObstacle(Optional<Rejection> next) {
         readyObstacle = next;
     }
 
     @Override
-    public synchronized Optional<Objection> readyObstacle() {
+    public synchronized Optional<Rejection> readyObstacle() {
         return readyObstacle;
     }
 
@@ -158,7 +158,7 @@ public class ScriptedNode implements LocalNode, RingAdmin, AntiEntropy, ClusterL
 
     @Override
     public RebuildStatus rebuild() {
-        return RebuildStatus.of(id(), view(), partition -> isFirstRun() && incomplete > 0);
+        return RebuildStatus.of(id(), view(), partition -> isFirstBoot() && incomplete > 0);
     }
 
     public void partitionsIncomplete(int partitions) {
@@ -239,13 +239,13 @@ public class ScriptedNode implements LocalNode, RingAdmin, AntiEntropy, ClusterL
         return uptimeNanos;
     }
 
-    public synchronized void beginFirstRun() {
-        isFirstRun = true;
+    public synchronized void beginFirstBoot() {
+        isFirstBoot = true;
     }
 
     @Override
-    public synchronized boolean isFirstRun() {
-        return isFirstRun;
+    public synchronized boolean isFirstBoot() {
+        return isFirstBoot;
     }
 
     @Override

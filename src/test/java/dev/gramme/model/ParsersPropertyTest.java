@@ -20,7 +20,7 @@ import dev.gramme.model.table.RequestJson;
 import dev.gramme.model.table.RequestTypes;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.WireItems;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -149,9 +149,9 @@ class ParsersPropertyTest {
                 input -> {
                     String[] lines = (text(input) + "\n").split("\n", 2);
                     List<Index> indexes = List.of(Index.of("i", List.of(lines[0])));
-                    String objection = Objection.toText(Indexes.of(indexes).objection(false));
-                    if (!objection.isEmpty()) {
-                        throw Refusal.invalid(objection);
+                    String rejection = Rejection.toText(Indexes.of(indexes).rejection(false));
+                    if (!rejection.isEmpty()) {
+                        throw Refusal.invalid(rejection);
                     }
                     Version version =
                             new Version(new Dot(1, 1), 1, Content.value(Bytes.utf8(lines[1]), "application/json"));

@@ -69,10 +69,10 @@ final class ArchitectureRules {
         rules.add(usesOnly("protocol.message", List.of("model")));
         STATE_MACHINES.forEach(name -> rules.add(stateMachineUses(name)));
         rules.add(stateMachineUses("coordinator", "compat"));
-        rules.add(stateMachineUses("bulk", "replica"));
+        rules.add(stateMachineUses("filetransfer", "replica"));
         rules.add(stateMachineUses("damage", "replica"));
-        rules.add(stateMachineUses("antientropy", "bulk"));
-        rules.add(stateMachineUses("transfer", "hints", "bulk", "antientropy"));
+        rules.add(stateMachineUses("antientropy", "filetransfer"));
+        rules.add(stateMachineUses("transfer", "hints", "filetransfer", "antientropy"));
         rules.add(stateMachineUses("transaction", "strong", "outbox"));
         rules.add(stateMachineUses("backup.snapshot", "transaction", "replica", "index"));
         rules.add(stateMachineUses("index", "outbox"));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class FollowedFileTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     Path directory;
@@ -43,13 +43,13 @@ class FollowedFileTest {
         Path size = directory.resolve("size");
         try (InProcessNode first = start(0, size);
                 InProcessNode second = start(1, size)) {
-            await().atMost(PATIENCE).until(() -> first.problems().toString().contains("the size can't be read"));
+            await().atMost(TIMEOUT).until(() -> first.problems().toString().contains("the size can't be read"));
 
             Files.writeString(size, "2");
-            await().atMost(PATIENCE).until(() -> members(second) == 2);
+            await().atMost(TIMEOUT).until(() -> members(second) == 2);
             Files.writeString(size, "1");
             second.askToStop();
-            await().atMost(PATIENCE).until(second::mayStop);
+            await().atMost(TIMEOUT).until(second::mayStop);
 
             assertThat(members(first)).isEqualTo(1);
             assertThat(audited).flatMap(FollowedChange::changes).containsExactly("leave vm-1");

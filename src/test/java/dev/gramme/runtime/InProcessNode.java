@@ -192,8 +192,8 @@ public final class InProcessNode implements LocalNode, ServingNode, AutoCloseabl
     }
 
     @Override
-    public boolean isFirstRun() {
-        return node.isFirstRun();
+    public boolean isFirstBoot() {
+        return node.isFirstBoot();
     }
 
     @Override

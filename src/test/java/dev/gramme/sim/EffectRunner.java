@@ -92,9 +92,9 @@ final class EffectRunner {
                                 keep.topology(),
                                 error -> process.post(new ControlEvent.TopologyPersisted(keep.sequence(), error)));
             }
-            case ControlEffect.SaveMarks write -> saveMarks(write);
+            case ControlEffect.SaveEpochs write -> saveMarks(write);
             case ControlEffect.SaveAttempt write -> node.disk().saveAttempt(write.attempt());
-            case ControlEffect.SettleActor settle -> node.dots().settle(settle.fate());
+            case ControlEffect.SettleActor settle -> node.dots().settle(settle.actorReuse());
             case ControlEffect.Administered done -> requests.answer(done);
             case ControlEffect.Followed followed ->
                 cluster.statefulSet().orElseThrow().decided(node, process, followed.decision());
@@ -103,7 +103,7 @@ final class EffectRunner {
         }
     }
 
-    private void saveMarks(ControlEffect.SaveMarks write) {
+    private void saveMarks(ControlEffect.SaveEpochs write) {
         boolean isRolledBack = write.witness() != null;
         if (isRolledBack) {
             process.note(write);
@@ -118,8 +118,8 @@ final class EffectRunner {
         }
         node.disk()
                 .saveMarks(
-                        write.marks(),
-                        isSaved -> process.post(new ControlEvent.MarksSaved(isRolledBack || write.isWiped(), isSaved)));
+                        write.epochs(),
+                        isSaved -> process.post(new ControlEvent.EpochsSaved(isRolledBack || write.isWiped(), isSaved)));
     }
 
     private void runData(int loop, DataEffect effect) {

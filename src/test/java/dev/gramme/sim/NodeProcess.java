@@ -61,7 +61,7 @@ import dev.gramme.sim.clients.UnreliableClient;
 import dev.gramme.sim.disk.SimHints;
 import dev.gramme.sim.disk.SimOutboxStore;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.faults.BusySpells;
+import dev.gramme.sim.faults.BusyPeriods;
 import dev.gramme.sim.faults.Evictions;
 import dev.gramme.sim.faults.pods.SimStatefulSet;
 import dev.gramme.sim.history.Bucket;
@@ -151,7 +151,7 @@ public final class NodeProcess {
         ClusterView view = control.view();
         Arrays.fill(topologies, view.topology());
         BackgroundAdmission controller = new BackgroundController(BackgroundPace.ADAPTIVE);
-        BackgroundAdmission withClients = bootId % 2 == 0 ? new BusySpells(controller, bootId) : controller;
+        BackgroundAdmission withClients = bootId % 2 == 0 ? new BusyPeriods(controller, bootId) : controller;
         BackgroundAdmission background =
                 tampering.background(node.id(), cluster.admittedWork().watch(node.id(), withClients));
         this.slowReads = cluster.scenario().has(Feature.SLOW_READS) ? new SlowReads(node, this, bootId) : null;

@@ -495,7 +495,7 @@ public final class SimCluster {
                         pool.configuredPeers(node.id())),
                 node.buckets(),
                 StoredAccessKeys.NONE,
-                tampering.marks(node.disk().marks()),
+                tampering.epochs(node.disk().epochs()),
                 node.topologyFile().content());
     }
 

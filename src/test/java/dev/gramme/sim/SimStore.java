@@ -9,7 +9,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.changes.Page;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.DerivedReads;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.replica.UnreadableFiles;
@@ -120,8 +120,8 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements D
     }
 
     @Override
-    public BulkStore bulk() {
-        return slowReads == null ? BulkStore.NONE : slowReads.bulk();
+    public FileTransferStore bulk() {
+        return slowReads == null ? FileTransferStore.NONE : slowReads.bulk();
     }
 
     @Override

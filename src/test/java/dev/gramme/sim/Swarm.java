@@ -247,7 +247,7 @@ public final class Swarm {
             case BACKGROUND_DELETES -> Formats.LAST_DOTS;
             case LISTINGS, UNDECIDED_WRITES -> Formats.LISTINGS;
             case RECORDS -> Formats.RECORDS;
-            case EMPTIED_BUCKET -> Formats.STRAY_WRITES;
+            case EMPTIED_BUCKET -> Formats.UNORDERED_WRITES;
             case INDEXES -> Formats.PROJECTIONS;
             default -> Formats.TRANSACTIONS;
         };

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.antientropy.MerkleTrees;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -113,7 +113,7 @@ public interface Tampering extends BackupTampering {
     }
 
     /** Changes the marks that a starting node finds on its disk. */
-    default SavedMarks marks(SavedMarks saved) {
+    default SavedDiskEpochs epochs(SavedDiskEpochs saved) {
         return saved;
     }
 
@@ -130,8 +130,8 @@ public interface Tampering extends BackupTampering {
         return false;
     }
 
-    default Duration patienceWithStuckLoops(Duration patience) {
-        return patience;
+    default Duration timeoutWithStuckLoops(Duration timeout) {
+        return timeout;
     }
 
     default boolean isReadyWithoutData() {

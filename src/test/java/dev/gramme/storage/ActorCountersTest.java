@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.gramme.model.version.ActorLine;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
-import dev.gramme.protocol.controlplane.ActorFate;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.file.UnavailableFiles;
@@ -48,7 +48,7 @@ class ActorCountersTest {
             counters.suspend();
             long provisional = counters.mint().actor();
             CausalContext suspended = counters.suspendedDots();
-            counters.settle(ActorFate.RESUME);
+            counters.settle(ActorReuse.RESUME);
             Dot after = counters.mint();
 
             assertThat(List.of(before.actor(), hintActor, provisional, counters.hintActor()))
@@ -67,7 +67,7 @@ class ActorCountersTest {
 
             counters.suspend();
             counters.renewActor();
-            counters.settle(ActorFate.RESUME);
+            counters.settle(ActorReuse.RESUME);
 
             assertThat(ActorLine.isLater(counters.actor(), before)).isTrue();
         }
@@ -99,7 +99,7 @@ class ActorCountersTest {
         try (DataDirectory opened = DataDirectory.open(settings(directory), Disk.REAL)) {
             ActorCounters counters = new ActorCounters(opened, Runnable::run, new UnavailableFiles());
             counters.suspend();
-            counters.settle(ActorFate.SKIP_AHEAD);
+            counters.settle(ActorReuse.SKIP_AHEAD);
 
             assertThat(opened.stoppedMicros()).isPositive();
             assertEquals(new Dot(before.actor(), before.counter() + opened.stoppedMicros() + 1), counters.mint());
@@ -108,7 +108,7 @@ class ActorCountersTest {
 
     @Test
     void a_lone_node_whose_clock_has_gone_back_takes_a_new_actor() {
-        assertThat(ActorFate.SKIP_AHEAD.skippedCounters(-1)).isEmpty();
+        assertThat(ActorReuse.SKIP_AHEAD.skippedCounters(-1)).isEmpty();
     }
 
     @Test

@@ -23,7 +23,7 @@ import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.PowerFailureDisk;
 import dev.gramme.storage.partition.PartitionFiles;
-import dev.gramme.storage.run.MergePolicy;
+import dev.gramme.storage.sstable.MergePolicy;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -182,7 +182,7 @@ class CompactionTest {
             Fixture.mergeManually(storage);
             replaceFirst(storage, 8, Fixture.noise(1, 400_000));
             replaceFirst(storage, 8, Fixture.noise(2, 400_000));
-            for (int run = 0; run < MergePolicy.TIER_RUNS; run++) {
+            for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
                 persistNow(storage, set(2 + run * Fixture.PARTITIONS, state(1, "small")));
                 assertTrue(storage.checkpoint());
             }
@@ -191,7 +191,7 @@ class CompactionTest {
             files.onChange(() -> isMergedDuringCopy.compareAndSet(
                     false,
                     Files.exists(directory.resolve("partitions/0001.mv.new"))
-                            && files.known().shape(2).runs() == 1));
+                            && files.known().shape(2).sstables() == 1));
 
             Fixture.compact(storage);
 

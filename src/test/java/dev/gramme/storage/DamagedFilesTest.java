@@ -36,7 +36,7 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.WriteBuffers;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

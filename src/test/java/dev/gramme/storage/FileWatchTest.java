@@ -224,7 +224,7 @@ class FileWatchTest {
         watch();
 
         assertStopped("deleted, replaced or unmounted");
-        assertThatThrownBy(() -> storage.saveMarks(RING)).isInstanceOf(UncheckedIOException.class);
+        assertThatThrownBy(() -> storage.saveEpochs(RING)).isInstanceOf(UncheckedIOException.class);
         storage.close();
         assertThat(matching(".+")).containsExactly(directory.resolve("log"));
         directory = volume;

@@ -20,8 +20,8 @@ import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.hint.HintFile;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.partition.SpaceLimit;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,7 +177,7 @@ public final class Fixture {
     }
 
     /** Adds a run to the only partition, with values that expire and do not compress. */
-    public static void flushRun(NodeStorage storage, IntStream numbers, int valueBytes, long counter) {
+    public static void flushSstable(NodeStorage storage, IntStream numbers, int valueBytes, long counter) {
         Random random = new Random(counter);
         persistNow(
                 storage,
@@ -238,7 +238,7 @@ public final class Fixture {
 
     /** The bytes that the disk's budget has set aside for the copies in progress. */
     public static long reservedForCopies(NodeStorage storage) {
-        return storage.engine.space.measure().runningCopyBytes();
+        return storage.engine.space.measure().runningRewriteBytes();
     }
 
     /** The hint file of a running node. */
@@ -249,7 +249,7 @@ public final class Fixture {
     /** Reads the newest version of a partition's file to which nothing writes; null if it has none. */
     public static <T> T readFile(Path path, Function<Snapshot, T> query) throws IOException {
         try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, StateFile.FileVersion.UNKNOWN)) {
-            RunFile file = RunFile.openReadOnly(path, bytes, PARTITIONS);
+            PartitionFile file = PartitionFile.openReadOnly(path, bytes, PARTITIONS);
             return file == null ? null : query.apply(file.snapshot());
         }
     }
@@ -309,6 +309,6 @@ public final class Fixture {
 
     /** Lets files reuse the space of pages that were replaced less than 45 seconds ago. */
     static void reuseYoungPages(NodeStorage storage) {
-        storage.engine.stores.context().marked().reuseYoungPages();
+        storage.engine.stores.context().checkpointed().reuseYoungPages();
     }
 }

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.storage.log.LogRecord;
+import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.log.MutationCodec;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -40,7 +40,7 @@ class ForgedFrameTest {
 
     private static byte[] mutation() {
         ByteWriter encoded = new ByteWriter(512);
-        MutationCodec.encode(LogRecord.of(List.of(set(VICTIM, state(999, "forged")))))
+        MutationCodec.encode(LogEntry.of(List.of(set(VICTIM, state(999, "forged")))))
                 .writeTo(encoded);
         return encoded.toBytes().array();
     }

@@ -8,8 +8,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.partition.PartitionCompaction;
-import dev.gramme.storage.run.MergePolicy;
-import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.sstable.MergePolicy;
+import dev.gramme.storage.sstable.PartitionFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ class InterruptedMergeTest {
     /** Makes a full tier of runs and a memtable, each of several pieces, which overwrite and purge older keys. */
     private ModelledStorage filled() {
         ModelledStorage node = new ModelledStorage(directory, 1, 1 << 20);
-        for (int run = 0; run < MergePolicy.TIER_RUNS; run++) {
+        for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
             write(node, 50);
             node.flush();
         }
@@ -100,7 +100,7 @@ class InterruptedMergeTest {
                 node.disk.free.set(attempts * 400_000L);
                 isDone = succeeds(work, node);
                 node.disk.free.set(Long.MAX_VALUE);
-                node.storage.engine.stores.context().marked().write();
+                node.storage.engine.stores.context().checkpointed().write();
                 node.check();
             }
             assertThat(attempts).isGreaterThan(3);
@@ -108,10 +108,10 @@ class InterruptedMergeTest {
             assertThat(Fixture.files(node.file().getParent(), "")).containsExactly(node.file());
             try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(
                     node.file(), Fixture.partitionFiles(node.storage).known().fileVersion(0))) {
-                RunFile file = RunFile.openReadOnly(node.file(), bytes, 1);
+                PartitionFile file = PartitionFile.openReadOnly(node.file(), bytes, 1);
                 assertThat(file.mapNames())
                         .filteredOn(name -> name.startsWith("run-"))
-                        .hasSize(file.shape().runs());
+                        .hasSize(file.shape().sstables());
             }
         }
     }
@@ -161,11 +161,11 @@ class InterruptedMergeTest {
                     Fixture.partitionFiles(node.storage).compaction();
             AtomicInteger steps = new AtomicInteger();
             node.merge(isCopy, () -> {
-                assertThat(compaction.waitingRuns(Long.MAX_VALUE, any -> true)).isZero();
+                assertThat(compaction.waitingSstables(Long.MAX_VALUE, any -> true)).isZero();
                 if (steps.incrementAndGet() > 3) {
                     return;
                 }
-                for (int run = 0; run < MergePolicy.TIER_RUNS; run++) {
+                for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
                     write(node, 12);
                     node.flush();
                 }
@@ -174,7 +174,7 @@ class InterruptedMergeTest {
                 }
             });
             assertThat(steps).hasValueGreaterThan(1);
-            assertThat(node.storage.fileStatus().runs()).isLessThan(2 * MergePolicy.TIER_RUNS);
+            assertThat(node.storage.fileStatus().sstables()).isLessThan(2 * MergePolicy.TIER_SSTABLES);
             node.check();
             assertThat(node.scrub()).isZero();
             node.failPower();
@@ -199,7 +199,7 @@ class InterruptedMergeTest {
                     Fixture.partitionFiles(node.storage).compaction();
             AtomicLong beforeLastRound = new AtomicLong();
             node.merge(true, () -> {
-                writer.accept((int) (4 * (1 - compaction.runningCopy().throttle())));
+                writer.accept((int) (4 * (1 - compaction.runningRewrite().throttle())));
                 beforeLastRound.set(node.fileBytesWritten());
             });
 

@@ -24,7 +24,7 @@ import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.FaultyDisk;
-import dev.gramme.storage.log.LogRecord;
+import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.partition.PartitionQuarantine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -102,7 +102,7 @@ class LoggedDeltasTest {
     /** Skips the memtable and its check of the base. */
     private void logOnly(Mutation mutation) {
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
-        storage.engine.log.append(LogRecord.of(List.of(mutation)), outcome::complete);
+        storage.engine.log.append(LogEntry.of(List.of(mutation)), outcome::complete);
         assertEquals(Outcome.DURABLE, Fixture.await(outcome));
     }
 

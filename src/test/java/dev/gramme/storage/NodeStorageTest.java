@@ -55,7 +55,7 @@ class NodeStorageTest {
             var outcome = persist(storage, set(3, state));
             assertEquals(state, read(storage, 3));
             assertEquals(Outcome.DURABLE, Fixture.await(outcome));
-            assertTrue(storage.status().logForces() >= 1);
+            assertTrue(storage.status().logFsyncs() >= 1);
         }
     }
 
@@ -368,7 +368,7 @@ class NodeStorageTest {
     void with_interval_durability_the_log_is_fsynced_soon() throws Exception {
         NodeStorage storage = NodeStorage.open(settings(directory).withDurability(Durability.INTERVAL, 5));
         persistNow(storage, set(1, state(1, "a")));
-        org.awaitility.Awaitility.await().until(() -> storage.status().logForces() >= 1);
+        org.awaitility.Awaitility.await().until(() -> storage.status().logFsyncs() >= 1);
         storage.crash();
         try (NodeStorage again = NodeStorage.open(settings(directory))) {
             assertEquals(state(1, "a"), read(again, 1));

@@ -27,7 +27,7 @@ import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.PowerFailureDisk;
-import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.sstable.SstableEntry;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dgramme.test.firstPowerFailure}.
  */
 class PowerFailureTest {
-    private static final int RUNS = Integer.getInteger("storage.powerFailures", 12);
+    private static final int TRIALS = Integer.getInteger("storage.powerFailures", 12);
     private static final int FIRST = Integer.getInteger("gramme.test.firstPowerFailure", 1);
     private static final int KEYS = 64;
     private static final int DOCUMENTS = 3;
@@ -95,12 +95,12 @@ class PowerFailureTest {
 
     @Test
     void a_power_failure_loses_nothing_that_was_fsynced() throws IOException {
-        for (int seed = FIRST; seed < FIRST + RUNS; seed++) {
-            assertEquals(List.of(), new Run(seed, false).run(), "seed " + seed);
+        for (int seed = FIRST; seed < FIRST + TRIALS; seed++) {
+            assertEquals(List.of(), new Trial(seed, false).run(), "seed " + seed);
         }
         assertTrue(seen.size() == Event.values().length, "this proves less than it should: " + seen);
         assertTrue(hasReadDigestPage);
-        assertTrue(deltas > RUNS, "too few deltas: " + deltas);
+        assertTrue(deltas > TRIALS, "too few deltas: " + deltas);
     }
 
     /** Otherwise the test above would prove nothing. */
@@ -108,12 +108,12 @@ class PowerFailureTest {
     void a_disk_that_does_not_fsync_what_it_says_is_found_out() throws IOException {
         boolean isFound = false;
         for (int seed = 1; !isFound && seed < 100; seed++) {
-            isFound = !new Run(seed, true).run().isEmpty();
+            isFound = !new Trial(seed, true).run().isEmpty();
         }
         assertTrue(isFound);
     }
 
-    private final class Run {
+    private final class Trial {
         private final Random random;
         private final boolean isLying;
         private final StorageSettings settings;
@@ -128,7 +128,7 @@ class PowerFailureTest {
         private NodeStorage storage;
         private long counter = 10;
 
-        Run(int seed, boolean isLying) {
+        Trial(int seed, boolean isLying) {
             this.random = new Random(seed);
             this.isLying = isLying;
             this.isSync = random.nextInt(3) > 0;
@@ -269,7 +269,7 @@ class PowerFailureTest {
         private boolean write(String name, VersionSet state, Mutation mutation) {
             Outcome outcome = persistNow(storage, mutation);
             states.wrote(name, state, outcome == Outcome.DURABLE);
-            if (outcome == Outcome.DURABLE && (isSync || Mutation.mustBeForced(List.of(mutation)))) {
+            if (outcome == Outcome.DURABLE && (isSync || Mutation.mustBeFsynced(List.of(mutation)))) {
                 states.fsynced();
             }
             return outcome == Outcome.DURABLE;
@@ -335,7 +335,7 @@ class PowerFailureTest {
                 wrong.add("the digests of partition " + partition + " do not match its states");
             }
             if (storage.store().hasFile(partition)) {
-                RunEntry first = Fixture.partitionFiles(storage)
+                SstableEntry first = Fixture.partitionFiles(storage)
                         .query(
                                 partition,
                                 file -> file.digests(new byte[0], token -> false)

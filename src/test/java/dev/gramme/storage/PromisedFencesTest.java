@@ -81,11 +81,11 @@ class PromisedFencesTest {
     void a_promise_is_fsynced_whatever_durability_is_configured() {
         NodeStorage storage = NodeStorage.open(settings(directory).withDurability(Durability.INTERVAL, 3_600_000));
         persistNow(storage, set(1, state(1, "v")));
-        long fsyncs = storage.status().logForces();
+        long fsyncs = storage.status().logFsyncs();
 
         promise(storage, PurgeFence.of(7));
 
-        assertEquals(fsyncs + 1, storage.status().logForces());
+        assertEquals(fsyncs + 1, storage.status().logFsyncs());
         storage.crash();
     }
 

@@ -12,7 +12,7 @@ import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.replica.UnreadableFiles;
-import dev.gramme.storage.run.MergePolicy;
+import dev.gramme.storage.sstable.MergePolicy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -59,7 +59,7 @@ class ReadErrorsTest {
         node = new ModelledStorage(directory, 1, 0);
         IncompletePartitions incomplete = node.storage.incompletePartitions();
         incomplete.markComplete(0, incomplete.lossOf(0), 1);
-        for (int run = 0; run < MergePolicy.TIER_RUNS; run++) {
+        for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
             for (int number = 0; number < KEYS; number++) {
                 node.put(ModelledStorage.key(number), node.noise(2_000));
             }

@@ -16,11 +16,11 @@ import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
-import dev.gramme.storage.partition.ForgedRuns;
+import dev.gramme.storage.partition.ForgedSstables;
 import dev.gramme.storage.partition.PartitionCompaction;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.partition.StateStore;
-import dev.gramme.storage.run.MergePolicy;
+import dev.gramme.storage.sstable.MergePolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +134,7 @@ class StorageCostTest {
             Fixture.compactWhenBusy(node.storage);
             assertThat(node.fileBytesWritten() - before).isLessThan(64 << 10);
         }
-        assertThat(node.storage.fileStatus().runs()).isLessThan(MergePolicy.TIER_RUNS);
+        assertThat(node.storage.fileStatus().sstables()).isLessThan(MergePolicy.TIER_SSTABLES);
         node.check();
     }
 
@@ -174,8 +174,8 @@ class StorageCostTest {
             try {
                 Fixture.await(CompletableFuture.allOf(IntStream.range(0, 64)
                         .mapToObj(number -> StateKeys.of(ModelledStorage.key(number)))
-                        .map(record -> CompletableFuture.runAsync(
-                                () -> Fixture.partitionFiles(node.storage).query(0, file -> file.read(record)),
+                        .map(rowKey -> CompletableFuture.runAsync(
+                                () -> Fixture.partitionFiles(node.storage).query(0, file -> file.read(rowKey)),
                                 readers))
                         .toArray(CompletableFuture[]::new)));
                 assertThat(inFlight.getPhase()).isPositive();
@@ -285,7 +285,7 @@ class StorageCostTest {
         for (int from = 0; from < keys.size(); from += 50) {
             Map<Key, MemtableEntry> run = new HashMap<>();
             keys.subList(from, from + 50).forEach(key -> run.put(key, MemtableEntry.of(Fixture.state(1, "v"))));
-            ForgedRuns.add(Fixture.partitionFiles(node.storage), 0, run);
+            ForgedSstables.add(Fixture.partitionFiles(node.storage), 0, run);
         }
         assertThat(node.storage.fileStatus().backlogBytes()).isPositive();
         List<Double> throttles = new ArrayList<>();

@@ -14,7 +14,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.storage.directory.Ballast;
 import dev.gramme.storage.directory.Volume;
-import dev.gramme.storage.run.MergePolicy;
+import dev.gramme.storage.sstable.MergePolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -256,8 +256,8 @@ class StorageModelTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_merge_of_adjacent_runs_has_the_writes_and_purges_that_came_in_between(boolean isCopy) throws IOException {
-        int keysPerRun = 201;
-        List<Key> keys = IntStream.range(0, MergePolicy.TIER_RUNS * keysPerRun)
+        int keysPerSstable = 201;
+        List<Key> keys = IntStream.range(0, MergePolicy.TIER_SSTABLES * keysPerSstable)
                 .mapToObj(ModelledStorage::key)
                 .sorted()
                 .toList();
@@ -266,7 +266,7 @@ class StorageModelTest {
                 node.put(
                         keys.get(i),
                         i % 97 == 0 ? node.noise(6_000) : Content.value(Bytes.utf8((i + " ").repeat(200)), ""));
-                if ((i + 1) % keysPerRun == 0) {
+                if ((i + 1) % keysPerSstable == 0) {
                     node.put(keys.get(node.random.nextInt(i)), node.noise(100));
                     node.purge(keys.get(node.random.nextInt(i)));
                     node.flush();
@@ -274,7 +274,7 @@ class StorageModelTest {
             }
             node.merge(isCopy, () -> {});
 
-            assertThat(Fixture.partitionFiles(node.storage).known().shape(0).runs())
+            assertThat(Fixture.partitionFiles(node.storage).known().shape(0).sstables())
                     .isOne();
             node.failPower();
             node.check();

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 
 /** The bridge of a peer, controlled by the test. */
 final class FakeBridge implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int TIMEOUT_MILLIS = 20_000;
 
     private final ServerSocket server;
     private Socket socket = new Socket();
@@ -19,7 +19,7 @@ final class FakeBridge implements AutoCloseable {
 
     FakeBridge() throws IOException {
         server = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"));
-        server.setSoTimeout(PATIENCE_MILLIS);
+        server.setSoTimeout(TIMEOUT_MILLIS);
     }
 
     int port() {
@@ -28,7 +28,7 @@ final class FakeBridge implements AutoCloseable {
 
     void accept() throws IOException {
         socket = server.accept();
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         in = new DataInputStream(socket.getInputStream());
     }
 

@@ -14,7 +14,7 @@ import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.membership.Timings;
 import dev.gramme.protocol.message.Message;
 import io.vertx.core.Vertx;
@@ -81,7 +81,7 @@ final class Member implements AutoCloseable {
                         new TreeMap<>()),
                 new TreeMap<>(),
                 StoredAccessKeys.NONE,
-                SavedMarks.NONE,
+                SavedDiskEpochs.NONE,
                 null);
         loop.scheduleWithFixedDelay(() -> handle(new ControlEvent.Tick()), 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -161,7 +161,7 @@ final class Member implements AutoCloseable {
             case ControlEffect.PublishView published ->
                 happens(new ControlEvent.LoopCaughtUp(
                         0, published.view().topology().epoch()));
-            case ControlEffect.SaveMarks ignored -> {}
+            case ControlEffect.SaveEpochs ignored -> {}
             case ControlEffect.SaveAttempt ignored -> {}
             case ControlEffect.SettleActor ignored -> {}
             case ControlEffect.Followed ignored -> {}

@@ -12,11 +12,11 @@ class PingScheduleTest {
 
     private final PingSchedule link = new PingSchedule(true, 0);
 
-    private static int pings(PingSchedule schedule, int peers, int framesPerTick, boolean isPeerPatient) {
+    private static int pings(PingSchedule schedule, int peers, int framesPerTick, boolean hasPeerLongTimeout) {
         int pings = 0;
         for (int tick = 0; tick < TICKS; tick++) {
             IntStream.range(0, framesPerTick).forEach(frame -> schedule.frameWritten());
-            pings += schedule.tick(PingSchedule.quietTicks(peers), isPeerPatient) ? 1 : 0;
+            pings += schedule.tick(PingSchedule.quietTicks(peers), hasPeerLongTimeout) ? 1 : 0;
         }
         return pings;
     }

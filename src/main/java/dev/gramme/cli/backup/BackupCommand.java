@@ -9,7 +9,7 @@ import dev.gramme.model.text.Units;
 import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.backup.BackupHistory;
-import dev.gramme.tools.backup.BackupRun;
+import dev.gramme.tools.backup.BackupJob;
 import dev.gramme.tools.backup.Manifest;
 import dev.gramme.tools.backup.Pruning;
 import dev.gramme.tools.location.Address;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code gramme backup}: locks the archive, makes a backup with {@link BackupRun}, and removes old ones with
+ * {@code gramme backup}: locks the archive, makes a backup with {@link BackupJob}, and removes old ones with
  * {@link Pruning}. With {@code --every} it repeats that until it is stopped.
  */
 @Command(
@@ -155,12 +155,12 @@ public final class BackupCommand extends ClientCommand {
     }
 
     private int backUp(Archive archive) throws IOException, InterruptedException {
-        BackupRun run = new BackupRun(restClient, archive, nodeAlone, concurrency, InstantSource.system());
-        try (Location.Lock lock = tryLock(archive, run)) {
+        BackupJob job = new BackupJob(restClient, archive, nodeAlone, concurrency, InstantSource.system());
+        try (Location.Lock lock = tryLock(archive, job)) {
             if (lock == null) {
                 throw new IOException("another backup is writing to " + to + ". Wait until it has finished");
             }
-            BackupRun.Outcome outcome = runAndReport(run, lock);
+            BackupJob.Outcome outcome = runAndReport(job, lock);
             Manifest manifest = outcome.manifest();
             print(outcome, manifest.isComplete() && keep != null ? prune(archive, lock, manifest, keep) : List.of());
             return manifest.isComplete() && manifest.content().consistent() == consistent
@@ -170,32 +170,32 @@ public final class BackupCommand extends ClientCommand {
     }
 
     /** This is the first write, so it is where expired credentials or a missing mount show. */
-    private Location.@Nullable Lock tryLock(Archive archive, BackupRun run) throws IOException {
+    private Location.@Nullable Lock tryLock(Archive archive, BackupJob job) throws IOException {
         try {
             return archive.location().tryLock();
         } catch (IOException | UncheckedIOException e) {
-            report(run, /* isComplete= */ false, Duration.ZERO);
+            report(job, /* isComplete= */ false, Duration.ZERO);
             throw e;
         }
     }
 
-    private void report(BackupRun run, boolean isComplete, Duration took) {
+    private void report(BackupJob job, boolean isComplete, Duration took) {
         if (!nodeAlone) {
-            run.report(isComplete, overdueAfter(took));
+            job.report(isComplete, overdueAfter(took));
         }
     }
 
-    private BackupRun.Outcome runAndReport(BackupRun run, Location.Lock lock) throws IOException, InterruptedException {
+    private BackupJob.Outcome runAndReport(BackupJob job, Location.Lock lock) throws IOException, InterruptedException {
         Duration took = Duration.ZERO;
         boolean isComplete = false;
         try {
-            BackupRun.Outcome outcome = run.run(lock, consistent, full);
+            BackupJob.Outcome outcome = job.job(lock, consistent, full);
             Manifest manifest = outcome.manifest();
             took = Duration.between(Instant.parse(manifest.content().began()), manifest.ended());
             isComplete = manifest.isComplete();
             return outcome;
         } finally {
-            report(run, isComplete, took);
+            report(job, isComplete, took);
         }
     }
 
@@ -218,7 +218,7 @@ public final class BackupCommand extends ClientCommand {
         }
     }
 
-    private void print(BackupRun.Outcome outcome, List<String> removed) {
+    private void print(BackupJob.Outcome outcome, List<String> removed) {
         Manifest manifest = outcome.manifest();
         output.print(
                 new BackupResult(

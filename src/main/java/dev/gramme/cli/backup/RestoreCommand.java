@@ -15,8 +15,8 @@ import dev.gramme.tools.backup.KeptKeys;
 import dev.gramme.tools.backup.LocationCheck;
 import dev.gramme.tools.backup.Manifest;
 import dev.gramme.tools.backup.QuarantineMerge;
-import dev.gramme.tools.backup.ReaderMark;
-import dev.gramme.tools.backup.RestoreRun;
+import dev.gramme.tools.backup.ReaderMarker;
+import dev.gramme.tools.backup.RestoreJob;
 import dev.gramme.tools.backup.RestoreScope;
 import dev.gramme.tools.backup.RestoreTarget;
 import dev.gramme.tools.backup.StoredBackup;
@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code gramme restore}: opens a backup and verifies all its files. Unless {@code --verify-only} is given,
- * {@link RestoreRun} then restores it into the cluster. With {@code --quarantined}, it runs a
+ * {@link RestoreJob} then restores it into the cluster. With {@code --quarantined}, it runs a
  * {@link QuarantineMerge} instead.
  */
 @Command(
@@ -136,7 +136,7 @@ public final class RestoreCommand extends ClientCommand {
         }
         Archive archive = archiveFlags.open(Objects.requireNonNull(from));
         StoredBackup backup = choice.open(archive, output.remarks());
-        try (ReaderMark mark = backup.markAsRead();
+        try (ReaderMarker marker = backup.markAsRead();
                 Closeable cache = verifyOnly ? null : backup.cacheDownloads()) {
             return verifyAndRestore(archive, backup);
         }
@@ -159,7 +159,7 @@ public final class RestoreCommand extends ClientCommand {
             LocationCheck.Result others =
                     choice.isNarrowed() ? LocationCheck.Result.NONE : new LocationCheck(archive).allBut(manifest);
             output.print(
-                    RestoreRun.result(
+                    RestoreJob.result(
                                     backup,
                                     contents,
                                     /* cluster= */ null,
@@ -179,7 +179,7 @@ public final class RestoreCommand extends ClientCommand {
                             + ", so nothing was restored. Choose another one, or add --partial to restore the rest of this one");
         }
         try (KeptKeys kept = new KeptKeys(backup.workDirectory(), keptFile)) {
-            RestoreRun.Outcome outcome = new RestoreRun(restClient, settings(), backup, contents, kept, line).run();
+            RestoreJob.Outcome outcome = new RestoreJob(restClient, settings(), backup, contents, kept, line).job();
             report(manifest, outcome);
             if (lacksData) {
                 System.err.println("gramme: the backup is " + flaw
@@ -197,7 +197,7 @@ public final class RestoreCommand extends ClientCommand {
             boolean lacksBuckets =
                     !missing.isEmpty() || !outcome.result().missingStreams().isEmpty();
             return lacksData || lacksKeys || lacksBuckets ? ExitStatus.FAILED : ExitStatus.OK;
-        } catch (RestoreRun.FailedException e) {
+        } catch (RestoreJob.FailedException e) {
             System.err.println("gramme: " + e.getMessage());
             return ExitStatus.FAILED;
         }
@@ -230,7 +230,7 @@ public final class RestoreCommand extends ClientCommand {
         return names.isEmpty() ? "" : title + ": " + Printable.of(String.join(", ", names)) + "\n";
     }
 
-    private void report(Manifest manifest, RestoreRun.Outcome outcome) {
+    private void report(Manifest manifest, RestoreJob.Outcome outcome) {
         RestoreScope scope = choice.scope();
         RestoreResult.Kept keptKeys = outcome.keptKeys();
         // Keys at which the cluster kept its value although the backup's is newer.
@@ -282,8 +282,8 @@ public final class RestoreCommand extends ClientCommand {
         }
     }
 
-    private RestoreRun.Settings settings() {
-        return new RestoreRun.Settings(
+    private RestoreJob.Settings settings() {
+        return new RestoreJob.Settings(
                 choice.scope(),
                 choice.onlyLost(),
                 returnDeleted,

@@ -221,7 +221,7 @@ public final class BenchCommand extends ClientCommand {
     public static void makeLastWriteWins(RestClient restClient, String bucket) {
         HttpResponse<byte[]> response = restClient.send(
                 RestPaths.bucketPath(bucket),
-                RestClient.DEFAULT_PATIENCE,
+                RestClient.DEFAULT_TIMEOUT,
                 r -> r.header("Content-Type", "application/json")
                         .PUT(HttpRequest.BodyPublishers.ofString("{\"conflictPolicy\":\"last-write-wins\"}")));
         if (response.statusCode() / 100 != 2) {

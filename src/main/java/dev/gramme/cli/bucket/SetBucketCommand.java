@@ -133,7 +133,7 @@ public final class SetBucketCommand extends ClientCommand {
                 changesIndexes() || fields.values().stream().anyMatch(Objects::nonNull),
                 "Nothing to change. Name at least one property.");
         bucket = tableFlag
-                .forWriting(bucket, restClient, RestClient.DEFAULT_PATIENCE)
+                .forWriting(bucket, restClient, RestClient.DEFAULT_TIMEOUT)
                 .bucket();
         fields.put(BucketProperty.INDEXES.name(), indexes());
         BucketChange change = Json.fromFields(fields, BucketChange.class);

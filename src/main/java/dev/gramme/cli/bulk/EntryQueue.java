@@ -57,11 +57,11 @@ final class EntryQueue {
 
         private Entry(EntryWrite write) {
             this.write = write;
-            this.name = write.record().name();
+            this.name = write.entry().name();
         }
     }
 
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final int maxInFlight;
     /** All times are relative to this. */
     private final long startNanos = System.nanoTime();
@@ -69,7 +69,7 @@ final class EntryQueue {
     /** The entries in flight that have an operation to send. Those that a worker holds are not here, nor followers. */
     private final PriorityQueue<Entry> waiting =
             new PriorityQueue<>(Comparator.comparingLong((Entry entry) -> entry.dueNanos)
-                    .thenComparingLong(entry -> entry.write.record().number()));
+                    .thenComparingLong(entry -> entry.write.entry().number()));
     /** By name, the last entry in flight. */
     private final Map<FullName, Entry> last = new HashMap<>();
 
@@ -85,18 +85,18 @@ final class EntryQueue {
     private volatile boolean isStopped;
 
     /**
-     * @param patienceNanos how long to try each entry
+     * @param timeoutNanos how long to try each entry
      * @param maxInFlight the most entries in flight
      */
-    EntryQueue(long patienceNanos, int maxInFlight) {
-        this.patienceNanos = patienceNanos;
+    EntryQueue(long timeoutNanos, int maxInFlight) {
+        this.timeoutNanos = timeoutNanos;
         this.maxInFlight = maxInFlight;
         this.allowed = maxInFlight;
     }
 
     /** Adds the next entry as soon as there is room. Returns false if the queue was stopped. */
     synchronized boolean add(EntryWrite write) throws InterruptedException {
-        int size = write.record().bytes();
+        int size = write.entry().bytes();
         // An empty queue takes any entry, however large.
         while (inFlight > 0 && (inFlight >= allowed || bytesInFlight + size > MAX_BYTES_IN_FLIGHT) && !isStopped) {
             isWaitingForRoom = true;
@@ -159,13 +159,13 @@ final class EntryQueue {
         int operations = operations();
         long bytes = 0;
         while (!isStopped && batch.size() < operations && !waiting.isEmpty() && waiting.element().dueNanos <= now) {
-            long size = waiting.element().write.record().bytes();
+            long size = waiting.element().write.entry().bytes();
             if (!batch.isEmpty() && bytes + size > MAX_BYTES) {
                 break;
             }
             bytes += size;
             Entry next = waiting.remove();
-            next.giveUpNanos = Math.min(next.giveUpNanos, now + patienceNanos);
+            next.giveUpNanos = Math.min(next.giveUpNanos, now + timeoutNanos);
             batch.add(next);
         }
         return batch;
@@ -199,7 +199,7 @@ final class EntryQueue {
     /** Ends an entry's flight, whether it was written or skipped, and lets the next one with its name begin. */
     synchronized void done(Entry entry) {
         inFlight--;
-        bytesInFlight -= entry.write.record().bytes();
+        bytesInFlight -= entry.write.entry().bytes();
         if (entry.follower == null) {
             last.remove(entry.name);
         } else {

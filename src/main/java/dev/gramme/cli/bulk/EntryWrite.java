@@ -47,12 +47,12 @@ final class EntryWrite {
     /**
      * Where and how to write.
      *
-     * @param run names the run of the import and becomes part of the idempotency keys, so that another run's writes are
+     * @param jobId names the run of the import and becomes part of the idempotency keys, so that another run's writes are
      *     not taken for retries
      * @param ofExported how to treat other values, if the record was exported
      * @param ofOthers the same for all other records
      */
-    record Target(String bucket, String run, OtherValues ofExported, OtherValues ofOthers) {}
+    record Target(String bucket, String jobId, OtherValues ofExported, OtherValues ofOthers) {}
 
     enum Step {
         /** There is another operation to send. */
@@ -62,7 +62,7 @@ final class EntryWrite {
         FAILED
     }
 
-    private final ImportEntry record;
+    private final ImportEntry entry;
     private final Target target;
     private final OtherValues otherValues;
     /** The values that are still to be written, by their index in the record. */
@@ -87,20 +87,20 @@ final class EntryWrite {
     private boolean keptOthers;
 
     /** @param isNewKey whether the key has no value, as far as the import knows */
-    EntryWrite(ImportEntry record, Target target, boolean isNewKey, Instant now) {
-        this.record = record;
+    EntryWrite(ImportEntry entry, Target target, boolean isNewKey, Instant now) {
+        this.entry = entry;
         this.target = target;
-        this.otherValues = record.isExported() ? target.ofExported() : target.ofOthers();
+        this.otherValues = entry.isExported() ? target.ofExported() : target.ofOthers();
         this.isUnconditional = isNewKey || otherValues == OtherValues.JOINED;
-        for (int i = 0; i < record.values().size(); i++) {
-            if (!record.values().get(i).isExpired(now)) {
+        for (int i = 0; i < entry.values().size(); i++) {
+            if (!entry.values().get(i).isExpired(now)) {
                 unwritten.add(i);
             }
         }
     }
 
-    ImportEntry record() {
-        return record;
+    ImportEntry entry() {
+        return entry;
     }
 
     /** Whether nothing is written, because all values have expired since they were exported. */
@@ -132,22 +132,22 @@ final class EntryWrite {
         json.writeStartObject();
         json.writeStringField("op", isReading ? "get" : "put");
         json.writeStringField("bucket", target.bucket());
-        json.writeBinaryField("keyBase64", record.key());
-        if (record.sort().length > 0) {
-            json.writeBinaryField("sortBase64", record.sort());
+        json.writeBinaryField("keyBase64", entry.key());
+        if (entry.sort().length > 0) {
+            json.writeBinaryField("sortBase64", entry.sort());
         }
         if (!isReading) {
             writePut(unwritten.getFirst(), json);
-        } else if (record.isExported()) {
+        } else if (entry.isExported()) {
             json.writeStringField("resolve", "siblings");
         }
         json.writeEndObject();
     }
 
     private void writePut(int index, JsonGenerator json) throws IOException {
-        EntryValue value = record.values().get(index);
+        EntryValue value = entry.values().get(index);
         writeContentFields(value.contentType(), value.encoding(), value.metadata(), json);
-        String idempotencyKey = record.idempotencyKey(target.run(), index);
+        String idempotencyKey = entry.idempotencyKey(target.jobId(), index);
         json.writeStringField("idempotencyKey", isSecondWrite ? idempotencyKey + "-again" : idempotencyKey);
         if (value.expires() != null) {
             json.writeStringField("expires", value.expires().toString());
@@ -194,7 +194,7 @@ final class EntryWrite {
             return Step.NEXT;
         }
         if (status == BAD_REQUEST
-                && record.values()
+                && entry.values()
                         .get(unwritten.getFirst())
                         .isExpired(Instant.now().plus(CLOCK_DIFFERENCE))) {
             // The value expired in transit, and nodes refuse expired values.
@@ -223,9 +223,9 @@ final class EntryWrite {
     private Step read(JsonNode answer) {
         isReading = false;
         PresentValues present = PresentValues.of(answer);
-        if (record.isExported()
-                ? present.areExactly(record.values(), unwritten)
-                : present.isJust(record.values().getFirst())) {
+        if (entry.isExported()
+                ? present.areExactly(entry.values(), unwritten)
+                : present.isJust(entry.values().getFirst())) {
             // After a retry, the equal value may be this write's own, so it does not count as already up to date.
             foundEqual = !isRepeated;
             return Step.DONE;
@@ -237,7 +237,7 @@ final class EntryWrite {
         }
         // The key's values are to be kept, unless they are just the first of this record's siblings.
         int written = present.values().size();
-        if (written < unwritten.size() && present.areExactly(record.values(), unwritten.subList(0, written))) {
+        if (written < unwritten.size() && present.areExactly(entry.values(), unwritten.subList(0, written))) {
             // An earlier import wrote these and was interrupted.
             unwritten.subList(0, written).clear();
             isUnconditional = true;

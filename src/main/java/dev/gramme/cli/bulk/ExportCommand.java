@@ -10,7 +10,7 @@ import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Units;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.backup.BackupChoice;
-import dev.gramme.tools.backup.ReaderMark;
+import dev.gramme.tools.backup.ReaderMarker;
 import dev.gramme.tools.backup.StoredBackup;
 import dev.gramme.tools.location.Address;
 import dev.gramme.tools.rest.BucketProbe;
@@ -105,7 +105,7 @@ public final class ExportCommand extends ClientCommand {
         }
         saved = new BackupChoice(archiveFlags.open(backups)).named(backup);
         saved.warnOfGaps();
-        try (ReaderMark mark = saved.markAsRead()) {
+        try (ReaderMarker marker = saved.markAsRead()) {
             int status = export();
             return saved.manifest().isComplete() ? status : ExitStatus.FAILED;
         }

@@ -82,7 +82,7 @@ record ExportedProperties(ObjectNode json) {
         ObjectNode change = JsonNodeFactory.instance.objectNode();
         try {
             Bucket target = nodes.get(path, Bucket.class);
-            change.setAll(lackingIn(target));
+            change.setAll(missingIn(target));
             for (String quorum : QUORUMS) {
                 // A chosen quorum stays a choice, also if it equals this cluster's default.
                 if (json.has(quorum) && json.path(quorum).asInt() <= target.n()) {
@@ -95,9 +95,9 @@ record ExportedProperties(ObjectNode json) {
                 System.err.println("bucket " + bucket + " now has the properties of the export: " + text(change));
             }
             warnOfQuorums(target);
-            if (!lackingIn(target).isEmpty()) {
+            if (!missingIn(target).isEmpty()) {
                 System.err.println("gramme: warning: unlike bucket " + bucket + ", the exported bucket had "
-                        + text(lackingIn(target)) + ". The import changes only default properties of an empty bucket");
+                        + text(missingIn(target)) + ". The import changes only default properties of an empty bucket");
             }
         } catch (RestClient.RequestFailedException e) {
             String problem = "can't give bucket " + bucket + " the properties of the export, " + text(json) + ": "
@@ -130,16 +130,16 @@ record ExportedProperties(ObjectNode json) {
     }
 
     /** Returns those of these properties that the bucket does not have. R and W are capped at its N. */
-    private ObjectNode lackingIn(Bucket bucket) {
+    private ObjectNode missingIn(Bucket bucket) {
         JsonNode present = Json.tree(bucket);
-        ObjectNode lacking = json.deepCopy();
+        ObjectNode missing = json.deepCopy();
         for (String quorum : QUORUMS) {
-            if (lacking.path(quorum).asInt() > bucket.n()) {
-                lacking.put(quorum, bucket.n());
+            if (missing.path(quorum).asInt() > bucket.n()) {
+                missing.put(quorum, bucket.n());
             }
         }
-        lacking.properties().removeIf(each -> each.getValue().equals(present.get(each.getKey())));
-        return lacking;
+        missing.properties().removeIf(each -> each.getValue().equals(present.get(each.getKey())));
+        return missing;
     }
 
     private static String text(ObjectNode properties) {

@@ -34,7 +34,7 @@ final class Import {
     private static final Pattern BAD_VALUE = Pattern.compile(
             "urn:gramme:problem:(?:bad-body|bad-header|unsupported-type|change-refused|too-many-siblings)");
 
-    private final ValidEntries records;
+    private final ValidEntries entries;
     private final Function<ImportEntry, EntryWrite> newWrite;
     private final OperationBatches batches;
     private final Duration giveUp;
@@ -48,13 +48,13 @@ final class Import {
      * @param concurrency the most records in flight
      */
     Import(
-            ValidEntries records,
+            ValidEntries entries,
             OperationBatches batches,
             Function<ImportEntry, EntryWrite> newWrite,
             Duration giveUp,
             int concurrency,
             ImportProgress progress) {
-        this.records = records;
+        this.entries = entries;
         this.batches = batches;
         this.newWrite = newWrite;
         this.giveUp = giveUp;
@@ -96,18 +96,18 @@ final class Import {
     private void read() {
         try {
             boolean isGoingOn = true;
-            for (ImportEntry record = records.next(); record != null && isGoingOn; record = records.next()) {
+            for (ImportEntry input = entries.next(); input != null && isGoingOn; input = entries.next()) {
                 // Records that an interrupted run has finished are not written again, but still count for finding
                 // repeated keys.
-                if (record.number() > progress.done()) {
-                    EntryWrite write = newWrite.apply(record);
+                if (input.number() > progress.done()) {
+                    EntryWrite write = newWrite.apply(input);
                     if (write.isExpired()) {
-                        progress.expired(record.number());
+                        progress.expired(input.number());
                     } else {
                         isGoingOn = queue.add(write);
                     }
                 } else {
-                    progress.repeated().add(record);
+                    progress.repeated().add(input);
                 }
             }
         } catch (IOException e) {
@@ -165,27 +165,27 @@ final class Import {
         if (queue.retry(entry)) {
             progress.retried();
         } else {
-            stop("record " + entry.write.record().number() + " could not be written within " + giveUp.toSeconds()
+            stop("record " + entry.write.entry().number() + " could not be written within " + giveUp.toSeconds()
                     + " s: " + problem);
         }
     }
 
     private void refused(EntryQueue.Entry entry, JsonNode answer, String problem) {
-        ImportEntry record = entry.write.record();
-        String message = "record " + record.number() + " (line " + record.line() + ") was refused: " + problem;
+        ImportEntry input = entry.write.entry();
+        String message = "record " + input.number() + " (line " + input.line() + ") was refused: " + problem;
         int status = EntryWrite.status(answer);
         // Only a refusal that is due to this record's key or value may be skipped. Any other would affect every record.
-        boolean isBadRecord = status == OperationBatches.TOO_LARGE
+        boolean isBadEntry = status == OperationBatches.TOO_LARGE
                 || status == URI_TOO_LONG
                 || BAD_VALUE
                         .matcher(answer.path("problem").path("type").asText())
                         .matches();
         // Skipping succeeds only with --skip-bad-rows.
-        if (isBadRecord && records.skip(message)) {
-            progress.skipped(record.number());
+        if (isBadEntry && entries.skip(message)) {
+            progress.skipped(input.number());
             queue.done(entry);
         } else {
-            stop(message + (isBadRecord ? "\nTo skip such records, add --skip-bad-rows" : ""));
+            stop(message + (isBadEntry ? "\nTo skip such records, add --skip-bad-rows" : ""));
         }
     }
 

@@ -198,8 +198,8 @@ public final class ImportCommand extends ClientCommand {
         try (Text text = Text.open(input, formatFlags.charset())) {
             Omissions omissions = new Omissions();
             EntryReader reader = read(text, input, checks, omissions, System.err::println);
-            ValidEntries records = new ValidEntries(reader, skipBadRows, MAX_SKIPPED_SHOWN);
-            OperationBatches batches = new OperationBatches(restClient, flags.query(), flags.patience());
+            ValidEntries entries = new ValidEntries(reader, skipBadRows, MAX_SKIPPED_SHOWN);
+            OperationBatches batches = new OperationBatches(restClient, flags.query(), flags.clientTimeout());
             NewKeys newKeys = newKeys(progress, total);
             EntryWrite.Target target = new EntryWrite.Target(
                     bucket,
@@ -207,10 +207,10 @@ public final class ImportCommand extends ClientCommand {
                     forExports(),
                     keepSiblings ? OtherValues.JOINED : OtherValues.REPLACED);
             Import task = new Import(
-                    records,
+                    entries,
                     batches,
-                    record -> new EntryWrite(
-                            record, target, newKeys.add(record.name().joined().array()), Instant.now()),
+                    entry -> new EntryWrite(
+                            entry, target, newKeys.add(entry.name().joined().array()), Instant.now()),
                     Duration.ofSeconds(giveUpSeconds),
                     concurrency,
                     progress);
@@ -218,7 +218,7 @@ public final class ImportCommand extends ClientCommand {
             if (failure == null) {
                 progress.deleteFile();
                 return new ImportReport(bucket, keepSiblings, output)
-                        .print(progress, records.skippedRecords(), omissions, input);
+                        .print(progress, entries.skippedEntries(), omissions, input);
             }
             System.err.println("gramme: " + failure);
             saveAndExplain(progress);
@@ -334,7 +334,7 @@ public final class ImportCommand extends ClientCommand {
      * only for a large or unknown number of entries, and only if no earlier run has finished any.
      */
     private NewKeys newKeys(ImportProgress progress, @Nullable Long total) {
-        boolean isWorthwhile = total == null || total >= NewKeys.WORTHWHILE_RECORDS;
+        boolean isWorthwhile = total == null || total >= NewKeys.WORTHWHILE_ENTRIES;
         return isWorthwhile && progress.done() == 0 && !keepSiblings ? NewKeys.in(bucket, restClient) : NewKeys.none();
     }
 
@@ -347,13 +347,13 @@ public final class ImportCommand extends ClientCommand {
         long total = 0;
         Instant now = Instant.now();
         try (Text text = Text.open(input, formatFlags.charset())) {
-            ValidEntries records =
+            ValidEntries entries =
                     new ValidEntries(read(text, input, checks, new Omissions(), unsaid -> {}), skipBadRows, 0);
-            for (ImportEntry record = next(records); record != null; record = next(records)) {
+            for (ImportEntry entry = next(entries); entry != null; entry = next(entries)) {
                 total++;
                 if (firstKeys.size() < MAX_FIRST_KEYS
-                        && record.values().stream().anyMatch(value -> !value.isExpired(now))) {
-                    firstKeys.add(record.name());
+                        && entry.values().stream().anyMatch(value -> !value.isExpired(now))) {
+                    firstKeys.add(entry.name());
                 }
             }
         }
@@ -361,9 +361,9 @@ public final class ImportCommand extends ClientCommand {
     }
 
     /** Returns null at the end, and also at an entry that can't be read. Throws errors that concern the whole input. */
-    private static @Nullable ImportEntry next(ValidEntries records) throws IOException {
+    private static @Nullable ImportEntry next(ValidEntries entries) throws IOException {
         try {
-            return records.next();
+            return entries.next();
         } catch (WrongEncodingException | AmbiguousQuotesException | SortKeyChecks.NoRecordsException e) {
             throw e;
         } catch (IOException reportedLater) {

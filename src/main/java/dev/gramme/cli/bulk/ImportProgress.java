@@ -147,12 +147,12 @@ final class ImportProgress {
         begin(Long.parseLong(savedDone), Long.parseLong(savedSkipped), savedImportId);
     }
 
-    private void begin(long doneBefore, long skippedThen, String runName) {
+    private void begin(long doneBefore, long skippedThen, String jobId) {
         done = doneBefore;
         acknowledgedAtStart = doneBefore - skippedThen;
         skipped = skippedThen;
         skippedBefore = skippedThen;
-        importId = runName;
+        importId = jobId;
     }
 
     /** Forgets the progress of earlier runs, also in the file. */
@@ -200,8 +200,8 @@ final class ImportProgress {
 
     /** @param invalid the number of records that were skipped as invalid */
     synchronized ImportResult result(String bucket, long invalid) {
-        long records = Math.max(0, acknowledged() - repeated.count());
-        return new ImportResult(bucket, records, foundEqual, invalid, keptOthers, expired, repeated.count());
+        long entries = Math.max(0, acknowledged() - repeated.count());
+        return new ImportResult(bucket, entries, foundEqual, invalid, keptOthers, expired, repeated.count());
     }
 
     synchronized void expired(long number) {
@@ -211,14 +211,14 @@ final class ImportProgress {
 
     /** Finishes a record whose write has ended, and counts it by its result. */
     synchronized void done(EntryWrite write) {
-        long number = write.record().number();
+        long number = write.entry().number();
         if (write.keptOthers()) {
             keptOthers++;
             skipped(number);
         } else if (write.isExpired()) {
             expired(number);
         } else {
-            repeated.add(write.record());
+            repeated.add(write.entry());
             acknowledged(number, write.foundEqual());
         }
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NewKeys {
     /** For fewer records it is not worth checking whether the bucket is empty. */
-    static final int WORTHWHILE_RECORDS = 10_000;
+    static final int WORTHWHILE_ENTRIES = 10_000;
 
     private static final int BIT_COUNT_LOG = 26;
     private static final int HASHES = 4;

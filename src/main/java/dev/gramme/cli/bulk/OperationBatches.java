@@ -36,17 +36,17 @@ final class OperationBatches {
 
     private final RestClient restClient;
     private final String path;
-    private final Duration patience;
+    private final Duration timeout;
     private final AtomicLong sent = new AtomicLong();
 
     /**
      * @param query of each request, with its question mark
-     * @param patience how long to wait for a node that carries out one operation
+     * @param timeout how long to wait for a node that carries out one operation
      */
-    OperationBatches(RestClient restClient, String query, Duration patience) {
+    OperationBatches(RestClient restClient, String query, Duration timeout) {
         this.restClient = restClient;
         this.path = "/v1/batch" + query;
-        this.patience = patience.multipliedBy(2);
+        this.timeout = timeout.multipliedBy(2);
     }
 
     /**
@@ -64,7 +64,7 @@ final class OperationBatches {
                 .send(
                         path,
                         sent.getAndIncrement(),
-                        patience,
+                        timeout,
                         request -> request.header("Content-Type", "application/json")
                                 .POST(HttpRequest.BodyPublishers.ofByteArray(body)))
                 .response();
@@ -97,7 +97,7 @@ final class OperationBatches {
     private static JsonNode tooLarge(EntryWrite write) {
         return refused(
                 TOO_LARGE,
-                "it has " + Units.bytes(write.record().bytes())
+                "it has " + Units.bytes(write.entry().bytes())
                         + ", which is too large for a value. Split it over several keys, or compress it");
     }
 

@@ -27,13 +27,13 @@ final class RepeatedKeys {
         this.maxSlots = maxSlots;
     }
 
-    synchronized void add(ImportEntry record) {
+    synchronized void add(ImportEntry entry) {
         // The sign bit keeps the hash from being zero.
-        long hash = NewKeys.hash(record.name().joined().array()) | Long.MIN_VALUE;
+        long hash = NewKeys.hash(entry.name().joined().array()) | Long.MIN_VALUE;
         int slot = slotOf(hash);
         if (slots[slot] == hash) {
             count++;
-            firstLine = Math.min(firstLine, record.line());
+            firstLine = Math.min(firstLine, entry.line());
         } else if (size < slots.length / 4 * 3 || grow()) {
             slots[slotOf(hash)] = hash;
             size++;

@@ -51,25 +51,25 @@ final class SortKeyChecks {
 
     /** Returns the record with its sort key converted. */
     @Nullable
-    ImportEntry apply(@Nullable ImportEntry record) throws IOException {
-        warn(order.warning(record == null));
-        if (record == null || record.sort().length == 0) {
-            return record;
+    ImportEntry apply(@Nullable ImportEntry entry) throws IOException {
+        warn(order.warning(entry == null));
+        if (entry == null || entry.sort().length == 0) {
+            return entry;
         }
         if (!isBucketChecked && !mayHaveRecords()) {
             throw new NoRecordsException(bucket);
         }
         isBucketChecked = true;
-        if (kind == null && !record.isExported()) {
-            order.add(record.sort());
+        if (kind == null && !entry.isExported()) {
+            order.add(entry.sort());
         }
-        return kind == null || kind == SortAs.TEXT ? record : record.withSort(converted(record, kind));
+        return kind == null || kind == SortAs.TEXT ? entry : entry.withSort(converted(entry, kind));
     }
 
-    private byte[] converted(ImportEntry record, SortAs as) throws BadEntryException {
-        String text = KeyName.textOf(record.sort());
+    private byte[] converted(ImportEntry entry, SortAs as) throws BadEntryException {
+        String text = KeyName.textOf(entry.sort());
         if (text == null) {
-            throw new BadEntryException(record.line(), "the sort key is not text, so --sort-as can't convert it");
+            throw new BadEntryException(entry.line(), "the sort key is not text, so --sort-as can't convert it");
         }
         try {
             String converted = as.convert(text);
@@ -78,7 +78,7 @@ final class SortKeyChecks {
             }
             return converted.getBytes(StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw new BadEntryException(record.line(), "the sort key " + e.getMessage());
+            throw new BadEntryException(entry.line(), "the sort key " + e.getMessage());
         }
     }
 

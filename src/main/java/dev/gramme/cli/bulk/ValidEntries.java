@@ -34,8 +34,8 @@ final class ValidEntries {
     ImportEntry next() throws IOException {
         while (true) {
             try {
-                ImportEntry record = reader.next();
-                return record == null ? null : record.withNumber(++number);
+                ImportEntry entry = reader.next();
+                return entry == null ? null : entry.withNumber(++number);
             } catch (BadEntryException e) {
                 if (!skip(String.valueOf(e.getMessage()))) {
                     String remedy =
@@ -54,7 +54,7 @@ final class ValidEntries {
         return skipsBadRows;
     }
 
-    synchronized long skippedRecords() {
+    synchronized long skippedEntries() {
         return skipped;
     }
 }

@@ -19,7 +19,7 @@ final class LatencyProbe implements AutoCloseable {
     private static final int KEYS = 1_000;
     private static final int TOO_MANY_REQUESTS = 429;
     private static final long REFUSED_MICROS = TimeUnit.SECONDS.toMicros(1);
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long HIGHEST_MICROS = TimeUnit.MINUTES.toMicros(1);
 
     private final RestClient client;
@@ -54,7 +54,7 @@ final class LatencyProbe implements AutoCloseable {
         String path = "/v1/kv/" + NumberedKeys.BUCKET + "/client-" + number / 2 % KEYS;
         HttpRequest.BodyPublisher value = HttpRequest.BodyPublishers.ofString("value " + number);
         try {
-            int status = client.send(path, PATIENCE, request -> number % 2 == 0 ? request.PUT(value) : request.GET())
+            int status = client.send(path, TIMEOUT, request -> number % 2 == 0 ? request.PUT(value) : request.GET())
                     .statusCode();
             return status < 500 && status != TOO_MANY_REQUESTS;
         } catch (RestClient.RequestFailedException noAnswer) {
@@ -67,7 +67,7 @@ final class LatencyProbe implements AutoCloseable {
         clock.shutdownNow();
         clients.shutdown();
         // Requests that are still in flight then are few, and count when they are interrupted.
-        if (!clients.awaitTermination(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!clients.awaitTermination(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
             close();
         }
         synchronized (latencies) {

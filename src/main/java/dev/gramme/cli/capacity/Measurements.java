@@ -271,7 +271,7 @@ final class Measurements implements AutoCloseable {
         wiped.wipe();
         measure(name, "s", probed, start -> {
             wiped.start();
-            wiped.awaitMetric("gramme_partitions_lacking", lacking -> lacking == 0);
+            wiped.awaitMetric("gramme_partitions_lacking", missing -> missing == 0);
             return secondsSince(start);
         });
     }

@@ -30,7 +30,7 @@ final class NumberedKeys {
     static final String BUCKET = "capacity";
     private static final int OPERATIONS = 500;
     private static final int CONNECTIONS = 4;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     /** In each answer to an operation that succeeded. */
     private static final String SUCCESS = "\"status\":204";
@@ -103,7 +103,7 @@ final class NumberedKeys {
 
     private void send(List<String> operations) {
         byte[] bytes = ("[" + String.join(",", operations) + "]").getBytes(StandardCharsets.UTF_8);
-        Retries.within(PATIENCE).run(() -> {
+        Retries.within(TIMEOUT).run(() -> {
             HttpResponse<byte[]> response = post(bytes);
             if (successes(response) < operations.size()) {
                 throw new RequestFailedException(
@@ -117,7 +117,7 @@ final class NumberedKeys {
         return client.send(
                         "/v1/batch",
                         sent.getAndIncrement(),
-                        PATIENCE,
+                        TIMEOUT,
                         request -> request.header("Content-Type", "application/json")
                                 .POST(HttpRequest.BodyPublishers.ofByteArray(body)))
                 .response();

@@ -69,7 +69,7 @@ final class BundleFile {
 
     private void copy(String path, String name) {
         try {
-            HttpResponse<byte[]> response = restClient.send(path, RestClient.DEFAULT_PATIENCE, request -> request);
+            HttpResponse<byte[]> response = restClient.send(path, RestClient.DEFAULT_TIMEOUT, request -> request);
             if (response.statusCode() == 200) {
                 files.put(name, response.body());
             } else {

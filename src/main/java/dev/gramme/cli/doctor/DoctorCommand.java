@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code gramme doctor}: prints the diagnosis that a node makes of its cluster, with the findings of a
- * {@link ProbeRun}, and optionally writes a {@link BundleFile}.
+ * {@link ProbeJob}, and optionally writes a {@link BundleFile}.
  */
 @Command(
         name = "doctor",
@@ -56,7 +56,7 @@ public final class DoctorCommand extends ClientCommand {
         EarlierEvents earlier = new EarlierEvents(restClient);
         try {
             CompletableFuture<UnaryOperator<Diagnosis>> probes =
-                    CompletableFuture.supplyAsync(() -> ProbeRun.through(restClient), Thread::startVirtualThread);
+                    CompletableFuture.supplyAsync(() -> ProbeJob.through(restClient), Thread::startVirtualThread);
             Diagnosis unprobed = diagnose();
             Diagnosis diagnosis = probes.join().apply(unprobed);
             output.print(diagnosis, DiagnosisText.of(diagnosis));
@@ -78,7 +78,7 @@ public final class DoctorCommand extends ClientCommand {
     }
 
     private Diagnosis diagnose() {
-        HttpResponse<byte[]> response = restClient.send(PATH, RestClient.DEFAULT_PATIENCE, request -> request);
+        HttpResponse<byte[]> response = restClient.send(PATH, RestClient.DEFAULT_TIMEOUT, request -> request);
         return switch (response.statusCode()) {
             case 200 -> RestClient.read(response.body(), Diagnosis.class);
             case 404 -> diagnoseThroughOlderNode();

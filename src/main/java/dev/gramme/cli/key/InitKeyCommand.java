@@ -6,7 +6,7 @@ import dev.gramme.cli.Subcommand;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.SecretText;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.runtime.security.NewKeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
         exitCodeList = {"0:created", "4:failed"})
 final class InitKeyCommand extends Subcommand {
     /** A running node asks the other members before it answers. */
-    private static final long PATIENCE_MILLIS = 8_000;
+    private static final long TIMEOUT_MILLIS = 8_000;
 
     private static final long POLL_MILLIS = 100;
 
@@ -65,8 +65,8 @@ final class InitKeyCommand extends Subcommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Grant grant = Grant.everything(name);
-        Optional<Objection> objection = grant.objection();
-        require(objection.isEmpty(), Objection.toText(objection));
+        Optional<Rejection> rejection = grant.rejection();
+        require(rejection.isEmpty(), Rejection.toText(rejection));
         if (!Files.isDirectory(data)) {
             throw new IOException(data + " is not a directory. Name the data directory of a node with --data");
         }
@@ -98,7 +98,7 @@ final class InitKeyCommand extends Subcommand {
     /** A running node looks for the file every second, and deletes it when it has the key. */
     private boolean awaitInstalled(NewKeyFile file) throws InterruptedException {
         boolean hasStarted = Files.exists(data.resolve("lock"));
-        for (long waited = 0; hasStarted && waited < PATIENCE_MILLIS && file.exists(); waited += POLL_MILLIS) {
+        for (long waited = 0; hasStarted && waited < TIMEOUT_MILLIS && file.exists(); waited += POLL_MILLIS) {
             Thread.sleep(POLL_MILLIS);
         }
         return !file.exists();

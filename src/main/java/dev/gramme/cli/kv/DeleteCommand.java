@@ -99,7 +99,7 @@ public final class DeleteCommand extends WriteCommand {
         }
         NamedBucket named = list || follow != null || cancel != null
                 ? tableFlag.forReading(bucket, restClient)
-                : beforeWriting(() -> tableFlag.forWriting(bucket, restClient, flags.patience()));
+                : beforeWriting(() -> tableFlag.forWriting(bucket, restClient, flags.clientTimeout()));
         BulkDelete many = new BulkDelete(restClient, output, this, named, yes);
         if (key != null) {
             return many.deleteRecords(key, range, prefix);

@@ -20,7 +20,7 @@ public final class ExplainCommand extends ClientCommand {
 
     @Override
     public Integer call() {
-        NamedBucket bucket = key.forReading(restClient, RestClient.DEFAULT_PATIENCE);
+        NamedBucket bucket = key.forReading(restClient, RestClient.DEFAULT_TIMEOUT);
         Explanation explanation = restClient.get(key.path("explain", bucket), Explanation.class);
         TextTable table = new TextTable().row("NODE", "ROLE", "STATE", "ANSWER", "VERSIONS");
         for (Explanation.Replica replica : explanation.replicas()) {

@@ -49,10 +49,10 @@ public final class GetCommand extends ClientCommand {
     @Override
     public Integer call() {
         String query = flags.query(output.isJson() ? "siblings" : null);
-        NamedBucket bucket = key.forReading(restClient, flags.patience());
+        NamedBucket bucket = key.forReading(restClient, flags.clientTimeout());
         HttpResponse<byte[]> response = restClient.send(
                 key.path("kv", bucket) + query + (conflicts ? (query.isEmpty() ? "?" : "&") + "conflicts=true" : ""),
-                flags.patience(),
+                flags.clientTimeout(),
                 r -> r);
         if (showContext) {
             response.headers().firstValue("Gramme-Context").ifPresent(c -> System.err.println("context: " + c));

@@ -116,7 +116,7 @@ public final class PutCommand extends WriteCommand {
             return Optional.empty();
         }
         HttpResponse<byte[]> read =
-                restClient.send(key.path("kv", bucket) + flags.query("siblings"), flags.patience(), r -> r);
+                restClient.send(key.path("kv", bucket) + flags.query("siblings"), flags.clientTimeout(), r -> r);
         if (!READ_STATUSES.contains(read.statusCode())) {
             throw new ErrorStatusException(read);
         }

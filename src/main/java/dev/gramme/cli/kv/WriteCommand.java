@@ -59,7 +59,7 @@ abstract class WriteCommand extends ClientCommand {
     }
 
     NamedBucket target(KeyArguments key) {
-        return beforeWriting(() -> key.forWriting(restClient, flags.patience()));
+        return beforeWriting(() -> key.forWriting(restClient, flags.clientTimeout()));
     }
 
     /** With {@code --json}, a failed lookup is reported like any other failed write. */
@@ -101,7 +101,7 @@ abstract class WriteCommand extends ClientCommand {
         RestClient.Answer answer;
         try {
             answer = restClient.send(
-                    path + flags.query(), /* startIndex= */ 0, flags.patience(), r -> request.apply(headers(r)));
+                    path + flags.query(), /* startIndex= */ 0, flags.clientTimeout(), r -> request.apply(headers(r)));
         } catch (RestClient.RequestFailedException e) {
             System.err.println("gramme: " + e.getMessage());
             return failed(e.maybeDone());

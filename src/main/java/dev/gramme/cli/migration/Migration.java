@@ -3,7 +3,7 @@ package dev.gramme.cli.migration;
 import dev.gramme.api.MigrationResult;
 import dev.gramme.model.table.ItemChange;
 import dev.gramme.model.table.Table;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.migration.LiveCopy;
 import dev.gramme.protocol.table.ImportPosition;
@@ -46,21 +46,21 @@ final class Migration {
         ImportPosition.Export next = export.description();
         // Null if no export has been applied to the table yet.
         ImportPosition last = saved.read();
-        Optional<Objection> objection = last == null
-                ? ImportPosition.objectionToFirst(next, client.count(1, count -> {}) == 0)
-                : last.objectionTo(next);
-        if (objection.isPresent()) {
+        Optional<Rejection> rejection = last == null
+                ? ImportPosition.rejectionOfFirst(next, client.count(1, count -> {}) == 0)
+                : last.rejectionOf(next);
+        if (rejection.isPresent()) {
             throw new IOException("table " + table.name() + " can't take this export: "
-                    + objection.get().reason());
+                    + rejection.get().reason());
         }
         ImportPosition start = last == null || restarts ? new ImportPosition(next, 0) : last.at(next);
-        if (start.recordsDone() > 0) {
-            System.err.println("continuing after record " + start.recordsDone());
+        if (start.entriesDone() > 0) {
+            System.err.println("continuing after record " + start.entriesDone());
         }
         // Nothing is written until all files have been checked.
-        pass("checked", start.recordsDone(), changes -> {});
+        pass("checked", start.entriesDone(), changes -> {});
         saved.write(start);
-        pass("imported", start.recordsDone(), changes -> {
+        pass("imported", start.entriesDone(), changes -> {
             inBatches(changes, client::write);
             // pass() adds this chunk to done only afterwards.
             saved.write(new ImportPosition(next, done + changes.size()));
@@ -80,7 +80,7 @@ final class Migration {
     /** Reads the export in chunks, beginning after {@code from} records, and shows the progress. */
     private void pass(String verb, long from, TableExport.Chunks work) throws IOException, InterruptedException {
         long beganNanos = System.nanoTime();
-        long total = export.description().records();
+        long total = export.description().entries();
         done = from;
         export.read(table, from, changes -> {
             work.accept(changes);
@@ -109,6 +109,6 @@ final class Migration {
 
     private MigrationResult result() {
         ImportPosition.Export read = export.description();
-        return comparison.result(read.id(), read.to(), read.records());
+        return comparison.result(read.id(), read.to(), read.entries());
     }
 }

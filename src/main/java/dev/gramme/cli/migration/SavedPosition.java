@@ -49,8 +49,8 @@ final class SavedPosition {
                 .put("source", export.source())
                 .put("from", export.from() == null ? null : export.from().toString())
                 .put("to", export.to().toString())
-                .put("records", export.records())
-                .put("recordsDone", position.recordsDone());
+                .put("records", export.entries())
+                .put("recordsDone", position.entriesDone());
         if (!key.write(json)) {
             throw new IOException(
                     "another import into this table has taken over. If it has gone on to a later export, this one"

@@ -65,9 +65,9 @@ final class TableExport {
                 .filter(line -> !line.isBlank())
                 .forEach(line -> files.add(StoredItems.parse(Bytes.utf8(line))));
         long listed = files.stream().mapToLong(TableExport::recordsOf).sum();
-        if (listed != description.records()) {
+        if (listed != description.entries()) {
             throw damaged(
-                    folder.describe(FILES), "it lists " + listed + " records instead of " + description.records());
+                    folder.describe(FILES), "it lists " + listed + " records instead of " + description.entries());
         }
     }
 

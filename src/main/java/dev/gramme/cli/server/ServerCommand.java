@@ -169,7 +169,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private Optional<Given> given(Setting<?> setting) {
-        return flag(setting).or(() -> outsideFlags(setting).map(given -> StraySyntax.refuse(setting, given)));
+        return flag(setting).or(() -> outsideFlags(setting).map(given -> SettingsSyntax.refuse(setting, given)));
     }
 
     /** A development node ignores the environment, which may name the data directory of a real node on this machine. */

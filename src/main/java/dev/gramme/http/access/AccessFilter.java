@@ -313,7 +313,7 @@ public class AccessFilter {
     }
 
     private Client byCertificate(RoutingContext http, Clients known, long wallMillis) {
-        String objection;
+        String rejection;
         try {
             SortedSet<String> names = certificates.names(http, wallMillis);
             if (names == null) {
@@ -323,11 +323,11 @@ public class AccessFilter {
             if (!client.grants().isEmpty()) {
                 return client;
             }
-            objection = "no access key exists for the certificate's names " + names;
+            rejection = "no access key exists for the certificate's names " + names;
         } catch (CertificateException e) {
-            objection = String.valueOf(e.getMessage());
+            rejection = String.valueOf(e.getMessage());
         }
-        throw noValidKey("the request has no key, and " + objection, "", http);
+        throw noValidKey("the request has no key, and " + rejection, "", http);
     }
 
     private @Nullable Client byHeader(String header, Clients known, long wallMillis) {

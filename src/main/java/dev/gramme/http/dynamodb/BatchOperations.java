@@ -61,7 +61,7 @@ class BatchOperations implements Operations {
     private static final int MAX_READS_AT_ONCE = 32;
 
     /** After this time, a batch in which something has failed begins nothing more. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * One item of a batch.
@@ -123,7 +123,7 @@ class BatchOperations implements Operations {
                     .repeat()
                     .whilst(results -> !left.isEmpty()
                             && !isFull
-                            && (refusals.isEmpty() || System.nanoTime() - beganNanos < PATIENCE_NANOS))
+                            && (refusals.isEmpty() || System.nanoTime() - beganNanos < TIMEOUT_NANOS))
                     .collect()
                     .last();
         }

@@ -17,7 +17,7 @@ import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.UsedTables;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.query.StoredTable;
@@ -251,12 +251,12 @@ class Tables {
     Uni<AbsentMembers> requireMembersForStream(String name) {
         return keys.compare(/* toAll= */ true).map(compared -> {
             AbsentMembers absent = new AbsentMembers(compared.others(), buckets.view());
-            Optional<Objection> objection =
-                    absent.objectionToStream(requireByName(name).bucket());
-            if (objection.isPresent()) {
+            Optional<Rejection> rejection =
+                    absent.rejectionOfStream(requireByName(name).bucket());
+            if (rejection.isPresent()) {
                 throw new Refusal(
                         Refusal.Kind.UNAVAILABLE,
-                        "A new stream needs more members: " + objection.get().reason()
+                        "A new stream needs more members: " + rejection.get().reason()
                                 + ". Bring them back, or follow `gramme doctor`");
             }
             return absent;

@@ -55,7 +55,7 @@ public final class ClusterCheck implements HealthCheck {
                 view, 1, BucketProperties.defaultQuorum(view.ring().replicas()));
         List<String> files = node.unavailableFiles();
         RingStatus ring = ringAdmin.cluster().ring();
-        String foreign = ringAdmin.cluster().disputes().problem().orElse("");
+        String foreign = ringAdmin.cluster().rejectedPeers().problem().orElse("");
         int incomplete = antiEntropy.partitionsIncomplete();
         boolean isDataLost = !antiEntropy.lostPartitions().isEmpty();
         Optional<String> clock = node.clockProblem();
@@ -110,7 +110,7 @@ public final class ClusterCheck implements HealthCheck {
      */
     private String restarting(QuorumAvailability quorums, boolean draining) {
         return QuorumAvailability.names(ringAdmin.cluster().members().stream()
-                .filter(member -> member.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART)
+                .filter(member -> member.servingState() == MemberDescriptor.ServingState.LEAVING_FOR_RESTART)
                 .map(MemberState::id)
                 .filter(id -> node.whyAway(id).isEmpty())
                 .filter(id -> quorums.down().contains(id) || (draining && id.equals(node.id())))

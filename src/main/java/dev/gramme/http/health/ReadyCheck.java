@@ -3,7 +3,7 @@ package dev.gramme.http.health;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.runtime.beans.AntiEntropy;
@@ -95,7 +95,7 @@ public class ReadyCheck implements HealthCheck {
             answer.withData("rebuild", rebuild.progress());
         }
         rebuild.obstacle().ifPresent(obstacle -> answer.withData("waitingFor", obstacle));
-        Optional<Objection> startObstacle = serving ? Optional.empty() : node.readyObstacle();
+        Optional<Rejection> startObstacle = serving ? Optional.empty() : node.readyObstacle();
         startObstacle.ifPresent(obstacle -> answer.withData("waitingFor", obstacle.reason()));
         Optional<String> isolation = node.isolation();
         isolation.ifPresent(problem -> answer.withData("waitingFor", problem));
@@ -108,7 +108,7 @@ public class ReadyCheck implements HealthCheck {
                 .withData("suspects", QuorumAvailability.names(quorums.suspects()))
                 .withData("down", QuorumAvailability.names(quorums.down()))
                 .status(inRing
-                        && !ring.cluster().disputes().isShutOut()
+                        && !ring.cluster().rejectedPeers().isShutOut()
                         && state.live()
                         && !state.draining()
                         && startObstacle.isEmpty()
@@ -148,7 +148,7 @@ public class ReadyCheck implements HealthCheck {
                 .recoverWithItem(Collections.emptySortedMap())
                 .await()
                 .indefinitely();
-        return node.isFirstRun() ? isNewClusterIncomplete(view, reports) : isTakingHints(view, reports);
+        return node.isFirstBoot() ? isNewClusterIncomplete(view, reports) : isTakingHints(view, reports);
     }
 
     /**

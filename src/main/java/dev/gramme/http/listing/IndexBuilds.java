@@ -6,7 +6,7 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.protocol.index.Entries;
-import dev.gramme.protocol.index.PassMarks;
+import dev.gramme.protocol.index.PassMarkers;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Multi;
@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Finds out whether a new secondary index is complete, so that queries can be refused until then.
  *
  * <p>When its pass has finished, each partition writes a <i>mark</i>, a hidden key that any node can read
- * ({@link PassMarks}). This class reads the marks that it has not seen yet. Once it has found all, it records in the
+ * ({@link PassMarkers}). This class reads the marks that it has not seen yet. Once it has found all, it records in the
  * bucket's properties that the index is built.
  */
 @ApplicationScoped
@@ -29,7 +29,7 @@ public class IndexBuilds {
 
     private final RequestCoordinator coordinator;
     private final Buckets buckets;
-    private final PassMarks marks;
+    private final PassMarkers markers;
 
     /** The partitions that are known to be done, for each unfinished index by the name of its hidden bucket. */
     private final Map<String, Set<Integer>> passed = new ConcurrentHashMap<>();
@@ -37,7 +37,7 @@ public class IndexBuilds {
     public IndexBuilds(RequestCoordinator coordinator, Buckets buckets) {
         this.coordinator = coordinator;
         this.buckets = buckets;
-        this.marks = new PassMarks(buckets.partitions());
+        this.markers = new PassMarkers(buckets.partitions());
     }
 
     /** Returns in how many partitions the index is complete: all of them if the index is built. */
@@ -56,7 +56,7 @@ public class IndexBuilds {
                 .filter(partition -> !done.contains(partition))
                 .onItem()
                 .transformToUni(partition -> coordinator
-                        .get(new GetCommand(marks.of(hidden, partition), RequestOptions.DEFAULT))
+                        .get(new GetCommand(markers.of(hidden, partition), RequestOptions.DEFAULT))
                         .invoke(outcome -> {
                             if (outcome instanceof GetOutcome.Read read
                                     && !read.visible().values().isEmpty()) {

@@ -38,7 +38,7 @@ public final class AttemptHeader {
                     NAME + " needs an Idempotency-Key, and three ascending times within a minute; it is '" + text + "'",
                     "Send the times of the first attempt, the earliest hedge and the deadline, in milliseconds since 1970 and separated by spaces.");
         }
-        buckets.view().objectionTo(NAME, Formats.HEDGED_WRITES).ifPresent(older -> {
+        buckets.view().rejectionOf(NAME, Formats.HEDGED_WRITES).ifPresent(older -> {
             throw ProblemKind.LATE_ATTEMPT.failed(older.reason());
         });
         return attempt;

@@ -1,6 +1,6 @@
 package dev.gramme.model.access;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import java.util.Collection;
 import java.util.Collections;
@@ -112,39 +112,39 @@ public record Grant(
     }
 
     /** Returns why this grant is invalid, as text for the operator; empty if it is valid. */
-    public Optional<Objection> objection() {
+    public Optional<Rejection> rejection() {
         if (!NAME.matcher(name).matches()) {
-            return Objection.of(
+            return Rejection.of(
                     "a key's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'");
         }
         if (rights.isEmpty()) {
-            return Objection.of("a key needs at least one permission: " + Permission.names());
+            return Rejection.of("a key needs at least one permission: " + Permission.names());
         }
         if (buckets.isEmpty() || buckets.size() > MAX_BUCKETS) {
-            return Objection.of("a key is for 1 to " + MAX_BUCKETS + " buckets or prefixes of buckets, not "
+            return Rejection.of("a key is for 1 to " + MAX_BUCKETS + " buckets or prefixes of buckets, not "
                     + buckets.size() + ". A name with a star at its end matches all buckets with that prefix, and "
                     + ALL + " for all");
         }
         for (String bucket : buckets) {
-            Optional<Objection> objection = Scope.objection(bucket);
-            if (objection.isPresent()) {
-                return objection;
+            Optional<Rejection> rejection = Scope.rejection(bucket);
+            if (rejection.isPresent()) {
+                return rejection;
             }
         }
         if (rights.contains(Permission.ADMIN) && hasPrefixes()) {
-            return Objection.of("the permission " + Permission.ADMIN.text()
+            return Rejection.of("the permission " + Permission.ADMIN.text()
                     + " is for whole buckets: create another key for the prefix");
         }
         if (!CERTIFICATE.matcher(certificate).matches()) {
-            return Objection.of("'" + certificate
+            return Rejection.of("'" + certificate
                     + "' can't be the name in a certificate: at most 256 characters, and no line break");
         }
         if (signs && !certificate.isEmpty()) {
-            return Objection.of(
+            return Rejection.of(
                     "a key for a certificate has no secret, and can't sign: make another key for DynamoDB's API");
         }
         return requestsPerSecond < 0 || bytesPerSecond < 0
-                ? Objection.of("a limit can't be negative")
+                ? Rejection.of("a limit can't be negative")
                 : Optional.empty();
     }
 }

@@ -77,7 +77,7 @@ public record KeyRestore(AccessKeyTable table, List<String> restored, List<Strin
                 old.bytesPerSecond(),
                 old.certificate(),
                 old.signs());
-        return grant.signs() || grant.objection().isPresent()
+        return grant.signs() || grant.rejection().isPresent()
                 ? null
                 : new AccessKey(key.id(), grant, key.createdMillis(), key.secrets());
     }

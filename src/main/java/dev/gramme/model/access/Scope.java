@@ -1,6 +1,6 @@
 package dev.gramme.model.access;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
@@ -86,16 +86,16 @@ public final class Scope {
     }
 
     /** Returns why a text is not a valid scope, for the operator; empty if it is valid. */
-    static Optional<Objection> objection(String text) {
+    static Optional<Rejection> rejection(String text) {
         if (PATTERN.matcher(text).matches()) {
             return Optional.empty();
         }
         return hasPrefix(text)
-                ? Objection.of(
+                ? Rejection.of(
                         "'" + text + "' is not a valid key prefix. Write a bucket, a slash, up to " + MAX_PREFIX_BYTES
                                 + " bytes with which the keys begin, and a star, such as carts/alice-*. Within the keys, write"
                                 + " a star as %2A and a percent sign as %25")
-                : Objection.of(
+                : Rejection.of(
                         "'" + text + "' is neither a bucket's name nor the beginning of one with a star at its end");
     }
 }

@@ -241,15 +241,15 @@ public record BucketProperties(
      * Returns the fewest owners that hold a write which was acknowledged with this bucket's defaults. DynamoDB tables
      * with the policy {@code merge} use local quorums if there are several data centres.
      */
-    public int leastCopies(ClusterView view) {
+    public int leastReplicas(ClusterView view) {
         boolean isLocalTable = view.sites().areApart() && table != null && policy == ConflictPolicy.MERGE;
-        int copies = writeQuorum(view.ring());
-        return isLocal || isLocalTable ? Math.min(copies, view.leastLocalQuorum()) : copies;
+        int replicas = writeQuorum(view.ring());
+        return isLocal || isLocalTable ? Math.min(replicas, view.leastLocalQuorum()) : replicas;
     }
 
-    /** Returns how many owners a read must ask to meet every write that has {@link #leastCopies}. */
+    /** Returns how many owners a read must ask to meet every write that has {@link #leastReplicas}. */
     public int ownersToMeetWrites(ClusterView view) {
-        return Math.max(1, view.ring().ownersPerPartition() - leastCopies(view) + 1);
+        return Math.max(1, view.ring().ownersPerPartition() - leastReplicas(view) + 1);
     }
 
     /** Whether R or W has been set back to the default, which members from before format 15 can't store. */

@@ -1,7 +1,7 @@
 package dev.gramme.model.bucket;
 
 import dev.gramme.model.json.JsonPointers;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -73,30 +73,30 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
     }
 
     /** Returns why the index is invalid, as text for the client; empty if it is valid. */
-    Optional<Objection> objection(boolean isOfTable) {
+    Optional<Rejection> rejection(boolean isOfTable) {
         if (!NAME.matcher(name).matches()) {
-            return Objection.of(
+            return Rejection.of(
                     "an index's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'");
         }
         if (fields.isEmpty() || fields.size() > 2) {
-            return Objection.of("the index " + name + " must name one field or two, such as [\"/customer\",\"/due\"]");
+            return Rejection.of("the index " + name + " must name one field or two, such as [\"/customer\",\"/due\"]");
         }
         for (String field : isOfTable
                 ? fields.stream().flatMap(each -> pointersOf(each).stream()).toList()
                 : fields) {
             if (Bytes.utf8(field).size() > MAX_POINTER_BYTES) {
-                return Objection.of("a field of the index " + name + " has more than " + MAX_POINTER_BYTES + " bytes");
+                return Rejection.of("a field of the index " + name + " has more than " + MAX_POINTER_BYTES + " bytes");
             }
             String pointer = WHOLE_EACH.matcher(field).replaceAll("/0");
-            if (field.isEmpty() || JsonPointers.objection(pointer).isPresent()) {
-                return Objection.of("the field '" + field + "' of the index " + name
+            if (field.isEmpty() || JsonPointers.rejection(pointer).isPresent()) {
+                return Rejection.of("the field '" + field + "' of the index " + name
                         + " is not a JSON Pointer: write a slash before"
                         + " each name, as in /address/city, and within a name ~0 for ~ and ~1 for /. The step ~*"
                         + " stands for each element of an array, as in /tags/~*");
             }
         }
         if (isOrdered() && fields.getLast().contains(EACH)) {
-            return Objection.of(
+            return Rejection.of(
                     "the second field of the index " + name + " sorts the values, so it can't have the step ~*");
         }
         return Optional.empty();

@@ -1,6 +1,6 @@
 package dev.gramme.model.bucket;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -91,14 +91,14 @@ public record Indexes(List<Index> all, boolean wereAny) {
     }
 
     /** Returns why the indexes are invalid, as text for the client; empty if they are valid. */
-    public Optional<Objection> objection(boolean isOfTable) {
+    public Optional<Rejection> rejection(boolean isOfTable) {
         int limit = isOfTable ? MAX_OF_TABLE : MAX_OF_BUCKET;
         if (all.size() > limit) {
-            return Objection.of(
+            return Rejection.of(
                     (isOfTable ? "a table" : "a bucket") + " has at most " + limit + " indexes, not " + all.size());
         }
         return all.stream()
-                .map(index -> index.objection(isOfTable))
+                .map(index -> index.rejection(isOfTable))
                 .flatMap(Optional::stream)
                 .findFirst();
     }

@@ -66,7 +66,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      *
      * <p>Two corrections follow. If two nodes have applied the same retried change, only one copy of its results stays
      * ({@link RepeatedParts}). And an {@link UninformedWrite} is applied again, unless both documents already knew
-     * everything that its client had read. {@link LateCopies} and {@link LateSettlement} take over the changes that
+     * everything that its client had read. {@link LateDuplicates} and {@link LateSettlement} take over the changes that
      * have left the log. See {@code docs/internals/merging-documents.md} for their order.
      */
     Document merge(Document other, ResentChanges resent) {
@@ -86,19 +86,19 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         Document theirs = LateSettlement.prepared(other, this, all);
         Document merged = of(own.context.join(theirs.context), own.mergedParts(theirs), own.mergedTallies(theirs), all);
         List<RecentChanges.Group> unsettled = unsettledIn(all, other);
-        LateCopies late = LateCopies.of(resent, all, this, other);
+        LateDuplicates late = LateDuplicates.of(resent, all, this, other);
         if (unsettled.isEmpty()) {
             // The usual case: no PUT needs settling. Copies that both documents know were joined by earlier merges.
-            return late.joined(merged.withoutCopies(late.others(changes.repeatedIn(all, other.changes))));
+            return late.joined(merged.withoutDuplicates(late.others(changes.repeatedIn(all, other.changes))));
         }
         List<List<Dot>> repeated = all.repeated();
-        RepeatedParts copies = new RepeatedParts(repeated, all.uninformed());
-        merged = merged.withoutCopies(late.others(repeated));
+        RepeatedParts duplicates = new RepeatedParts(repeated, all.uninformed());
+        merged = merged.withoutDuplicates(late.others(repeated));
         for (RecentChanges.Group write : unsettled) {
-            merged = new UninformedWrite(merged, write, copies).settled();
+            merged = new UninformedWrite(merged, write, duplicates).settled();
         }
         // Settling writes parts again and can bring back duplicates, so join the copies once more.
-        return late.joined(merged.withoutCopies(late.others(repeated)));
+        return late.joined(merged.withoutDuplicates(late.others(repeated)));
     }
 
     /**
@@ -175,9 +175,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         ByPath<Part> theirArrays = other.arrays();
         List<Part> merged = new ArrayList<>(parts.size() + other.parts.size());
         for (Part part : parts) {
-            Part copy = theirs.remove(part.id());
-            if (copy != null) {
-                merged.add(part.merge(copy));
+            Part duplicate = theirs.remove(part.id());
+            if (duplicate != null) {
+                merged.add(part.merge(duplicate));
             } else if (!other.hasRemoved(part, theirArrays)) {
                 merged.add(part);
             }
@@ -227,9 +227,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             } else {
                 Tally tally = order < 0 ? tallies.get(i) : other.tallies.get(j);
                 // Only one document has this tally. If the other has seen its last increment, it has dropped it.
-                Document lacking = order < 0 ? other : this;
-                if (!lacking.context.covers(tally.lastDot())) {
-                    merged.add(tally.afterDropIn(lacking.context));
+                Document missing = order < 0 ? other : this;
+                if (!missing.context.covers(tally.lastDot())) {
+                    merged.add(tally.afterDropIn(missing.context));
                 }
             }
             i += order <= 0 ? 1 : 0;
@@ -239,7 +239,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     }
 
     /** Returns the document with the results of each repeated change once. */
-    private Document withoutCopies(List<List<Dot>> repeated) {
+    private Document withoutDuplicates(List<List<Dot>> repeated) {
         return repeated.isEmpty()
                 ? this
                 : new Document(
@@ -310,7 +310,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             return edited(changed, asItIs(), isInformed).done(known, recent);
         }
         // The client may have read only one copy of a repeated change.
-        LateCopies late = LateCopies.of(resent, changes, this);
+        LateDuplicates late = LateDuplicates.of(resent, changes, this);
         List<List<Dot>> repeated = late.others(changes.repeated());
         // If the context already covers this change, the change has found expired content and cleared it. The fields
         // that the client has not edited would then stay removed. So count the clearing as read, and they are written
@@ -324,7 +324,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         // The write may have removed only one copy of a repeated part. Join the copies before the log is shortened,
         // because that drops removed parts, whose removals the other copies may still need.
         Document edited = editor.done(known, changes);
-        return late.joined(edited.withoutCopies(repeated))
+        return late.joined(edited.withoutDuplicates(repeated))
                 .withTexts(this, edited)
                 .remembering(recent);
     }
@@ -409,7 +409,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     /** Whether two nodes have created the documents from one change, which was retried. */
     private boolean wasCreatedLike(Document other, ResentChanges resent) {
         RecentChanges all = changes.union(other.changes);
-        return Stream.concat(all.repeated().stream(), LateCopies.of(resent, all, this, other).changes().stream())
+        return Stream.concat(all.repeated().stream(), LateDuplicates.of(resent, all, this, other).changes().stream())
                 .anyMatch(dots -> wasCreatedBy(dots) && other.wasCreatedBy(dots));
     }
 

@@ -211,15 +211,15 @@ public final class DocumentState {
 
     /** Returns the entry by which the key can remember a resent change; null if the document does not know it. */
     public @Nullable ReplacedWrite entryOf(Action change) {
-        Attempt copy = find(change);
-        return copy == null ? null : new ReplacedWrite(keyHash(change), copy.time, copy.dot, digest(change));
+        Attempt duplicate = find(change);
+        return duplicate == null ? null : new ReplacedWrite(keyHash(change), duplicate.time, duplicate.dot, digest(change));
     }
 
     /**
      * Returns entries for the copies of resent changes that the siblings have brought together. The key must remember
      * them all, because other replicas and clients may still know only one when they leave the log.
      */
-    public List<ReplacedWrite> mergedCopies() {
+    public List<ReplacedWrite> mergedDuplicates() {
         return state.siblings().size() < 2
                 ? List.of()
                 : ResentChanges.of(state).repeatedIn(document.changes()).stream()

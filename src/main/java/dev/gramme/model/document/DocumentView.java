@@ -52,7 +52,7 @@ final class DocumentView {
 
     boolean isObject(String path) {
         FieldView field = at(path);
-        return hasFieldsWithin(path) || field != null && field.isObjectMark();
+        return hasFieldsWithin(path) || field != null && field.isObjectMarker();
     }
 
     /** Says what kind of JSON is shown at this path. */

@@ -72,7 +72,7 @@ final class FieldView {
     }
 
     /** Whether this is nothing but the mark of an object, whose fields have paths of their own. */
-    boolean isObjectMark() {
+    boolean isObjectMarker() {
         return !isSet() && !isCounted && text().equals(Leaf.EMPTY_OBJECT);
     }
 
@@ -164,11 +164,11 @@ final class FieldView {
                 .map(value -> value.leaf().text());
         Set<String> listed = new HashSet<>();
         return Stream.concat(isObject ? Stream.of(text()) : Stream.empty(), others)
-                .filter(text -> !isMark(text) && listed.add(JsonValues.identity(text)))
+                .filter(text -> !isMarker(text) && listed.add(JsonValues.identity(text)))
                 .toList();
     }
 
-    private static boolean isMark(String text) {
+    private static boolean isMarker(String text) {
         return text.equals(Leaf.EMPTY_OBJECT) || text.equals(Leaf.EMPTY_ARRAY);
     }
 }

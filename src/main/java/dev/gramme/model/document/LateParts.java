@@ -12,7 +12,7 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does for the parts of {@link LateCopies} what {@link RepeatedParts} does while the log is complete: a part goes if a
+ * Does for the parts of {@link LateDuplicates} what {@link RepeatedParts} does while the log is complete: a part goes if a
  * document that has only another copy has removed it there, and of equal parts that are left, the first stays.
  *
  * <p>For example, n1 adds "tea" and falls silent, and the change is resent to n2. A client discards "tea" at n2, which
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * n2 has seen another copy of the change and has no "tea", so it was removed.
  */
 final class LateParts {
-    private final Map<Dot, List<Dot>> copies = new HashMap<>();
+    private final Map<Dot, List<Dot>> duplicates = new HashMap<>();
     private final List<Source> sources;
     private final Source merged;
 
@@ -34,7 +34,7 @@ final class LateParts {
     private record Removed(Source source, List<Removal> removals) {}
 
     LateParts(List<List<Dot>> changes, List<Document> sources, Document merged) {
-        changes.forEach(dots -> dots.forEach(dot -> copies.put(dot, dots)));
+        changes.forEach(dots -> dots.forEach(dot -> duplicates.put(dot, dots)));
         this.sources = sources.stream().map(Source::of).toList();
         this.merged = Source.of(merged);
     }
@@ -65,7 +65,7 @@ final class LateParts {
 
     /** Returns null unless the source knows the part's change only by other copies, and has removed their part. */
     private @Nullable Removed removalIn(Source source, Part part) {
-        List<Dot> dots = copies.get(part.written().dot());
+        List<Dot> dots = duplicates.get(part.written().dot());
         if (dots == null || source.document.context().covers(part.written().dot())) {
             return null;
         }
@@ -132,7 +132,7 @@ final class LateParts {
         Map<Part.Id, Part> first = new HashMap<>();
         for (Part part : parts) {
             if (sharedId(part) instanceof Part.Id id) {
-                first.merge(id, part, BinaryOperator.minBy(RepeatedParts.FIRST_COPY));
+                first.merge(id, part, BinaryOperator.minBy(RepeatedParts.FIRST_DUPLICATE));
             }
         }
         parts.replaceAll(part -> {
@@ -144,7 +144,7 @@ final class LateParts {
 
     /** Returns the id that the live copies of a part share; null for any other part. */
     private Part.@Nullable Id sharedId(Part part) {
-        List<Dot> dots = copies.get(part.written().dot());
+        List<Dot> dots = duplicates.get(part.written().dot());
         return dots == null || !part.isLive() ? null : new Part.Id(part.leaf(), dots.getFirst());
     }
 }

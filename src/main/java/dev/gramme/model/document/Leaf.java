@@ -2,7 +2,7 @@ package dev.gramme.model.document;
 
 import dev.gramme.model.json.JsonPointers;
 import dev.gramme.model.json.JsonValues;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
 import java.util.Comparator;
@@ -113,10 +113,10 @@ record Leaf(String path, Kind kind, String text, int index) implements Comparabl
 
     /** @throws RefusedChangeException if the text is not a JSON Pointer, or too long */
     static String path(String pointer) {
-        Optional<Objection> objection = JsonPointers.objection(pointer);
-        if (objection.isPresent()) {
+        Optional<Rejection> rejection = JsonPointers.rejection(pointer);
+        if (rejection.isPresent()) {
             throw new RefusedChangeException("'" + pointer + "' is not the path of a field: "
-                    + objection.get().reason());
+                    + rejection.get().reason());
         }
         return DocumentLimits.checkPath(
                 checkName(pointer).replace('/', SEPARATOR).replace("~1", "/").replace("~0", "~"));

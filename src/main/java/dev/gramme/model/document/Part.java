@@ -94,12 +94,12 @@ record Part(Leaf leaf, Stamp written, List<Removal> removals) {
     }
 
     /** Returns the join with another copy of the same part. */
-    Part merge(Part copy) {
-        if (removals.equals(copy.removals)) {
+    Part merge(Part duplicate) {
+        if (removals.equals(duplicate.removals)) {
             return this;
         }
         List<Removal> all = new ArrayList<>(removals);
-        copy.removals.stream().filter(removal -> !removals.contains(removal)).forEach(all::add);
+        duplicate.removals.stream().filter(removal -> !removals.contains(removal)).forEach(all::add);
         all.sort(null);
         return new Part(leaf.trace(), written, all);
     }

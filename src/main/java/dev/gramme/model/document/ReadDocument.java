@@ -88,9 +88,9 @@ record ReadDocument(
     }
 
     /** The same for a reset, which {@link UninformedWrite} notes on its copy of the number. */
-    private static boolean wasPassedOnLater(Tally.Reset reset, Tally tally, ByPath<Part> copies) {
-        return copies.at(tally.path()).stream()
-                .flatMap(copy -> copy.removals().stream())
+    private static boolean wasPassedOnLater(Tally.Reset reset, Tally tally, ByPath<Part> duplicates) {
+        return duplicates.at(tally.path()).stream()
+                .flatMap(duplicate -> duplicate.removals().stream())
                 .anyMatch(note -> note.by().dot().equals(reset.by())
                         && note.written()
                                 .equals(new Dot(tally.actor(), reset.upTo().counter())));
@@ -116,11 +116,11 @@ record ReadDocument(
         Map<String, String> values = new HashMap<>();
         latest.forEach((path, part) -> values.put(path, comparable(part.leaf())));
         Map<String, BigDecimal> sums = new HashMap<>();
-        ByPath<Part> copies = ByPath.ofParts(allParts.stream()
+        ByPath<Part> duplicates = ByPath.ofParts(allParts.stream()
                 .filter(part -> unsettled.containsKey(part.written().dot()))
                 .toList());
         for (Tally tally : tallies) {
-            BigDecimal amount = tally.withoutResets(reset -> wasPassedOnLater(reset, tally, copies))
+            BigDecimal amount = tally.withoutResets(reset -> wasPassedOnLater(reset, tally, duplicates))
                     .amountReadIn(unsettled.isEmpty() ? seen : direct, unsettled);
             if (amount != null) {
                 sums.merge(tally.path(), amount, BigDecimal::add);

@@ -24,18 +24,18 @@ import java.util.stream.Collectors;
  *
  * <ul>
  *   <li>Several attempts wrote it. The copies share their removals, and if there are none, only the first copy stays
- *       ({@link #joinedCopies}).
+ *       ({@link #joinedDuplicates}).
  *   <li>Only one attempt wrote it, because it found the document expired and created it again ({@link #writtenAnew}).
  *   <li>Only one attempt wrote it, for another reason, such as that the others found it there already
- *       ({@link #onlyCopy}).
+ *       ({@link #onlyDuplicate}).
  * </ul>
  *
  * <p>Finally, {@link #withoutMutualReplacements} repairs the fields that the shared removals have left without any
  * part.
  */
 final class RepeatedParts {
-    static final Comparator<Part> FIRST_COPY = ((Comparator<Part>) Part::compareInField)
-            .thenComparing(copy -> copy.written().dot());
+    static final Comparator<Part> FIRST_DUPLICATE = ((Comparator<Part>) Part::compareInField)
+            .thenComparing(duplicate -> duplicate.written().dot());
 
     /** Maps the dot of each attempt to the lowest dot of its change, which stands for the whole change. */
     private final Map<Dot, Dot> first = new HashMap<>();
@@ -57,33 +57,33 @@ final class RepeatedParts {
 
     /** Returns the same parts in the same order, with surplus copies marked as removed. */
     List<Part> joined(List<Part> parts) {
-        Map<Part.Id, List<Part>> copies = new HashMap<>();
+        Map<Part.Id, List<Part>> duplicates = new HashMap<>();
         for (Part part : parts) {
             if (first.containsKey(part.written().dot())) {
-                copies.computeIfAbsent(sharedId(part), id -> new ArrayList<>(2)).add(part);
+                duplicates.computeIfAbsent(sharedId(part), id -> new ArrayList<>(2)).add(part);
             }
         }
-        if (copies.isEmpty()) {
+        if (duplicates.isEmpty()) {
             return parts;
         }
         Map<Leaf, List<Part>> equal = new HashMap<>();
         parts.forEach(part -> equal.computeIfAbsent(part.leaf().trace(), leaf -> new ArrayList<>(1))
                 .add(part));
         Set<Stamp> recreating = recreating(equal.getOrDefault(Leaf.ROOT.trace(), List.of()));
-        copies.replaceAll((id, some) -> {
+        duplicates.replaceAll((id, some) -> {
             if (some.size() > 1) {
-                return joinedCopies(some);
+                return joinedDuplicates(some);
             }
             Part part = some.getFirst();
             return List.of(
                     recreating.contains(part.written())
                             ? writtenAnew(part, equal)
-                            : onlyCopy(part, equal.getOrDefault(id.leaf(), some)));
+                            : onlyDuplicate(part, equal.getOrDefault(id.leaf(), some)));
         });
         List<Part> joined = new ArrayList<>(parts.size());
         for (Part part : parts) {
-            joined.add(copies.getOrDefault(sharedId(part), List.of(part)).stream()
-                    .filter(copy -> copy.written().equals(part.written()))
+            joined.add(duplicates.getOrDefault(sharedId(part), List.of(part)).stream()
+                    .filter(duplicate -> duplicate.written().equals(part.written()))
                     .findFirst()
                     .orElse(part));
         }
@@ -119,7 +119,7 @@ final class RepeatedParts {
      *
      * @param equal all parts with the same leaf, this one included
      */
-    private Part onlyCopy(Part part, List<Part> equal) {
+    private Part onlyDuplicate(Part part, List<Part> equal) {
         return equal.stream()
                 .filter(other -> part.leaf().equals(Leaf.ROOT)
                         ? !other.equals(part)
@@ -187,19 +187,19 @@ final class RepeatedParts {
      * Gives each copy the removals that other changes have made of any copy. If there are none, one copy stays and the
      * rest are marked as removed. It is the one with the lowest dot, or for an appended element the first in its list.
      */
-    private List<Part> joinedCopies(List<Part> copies) {
-        List<Removal> removals = copies.stream()
-                .flatMap(copy -> copy.removals().stream()
-                        .filter(removal -> !firstDotOf(removal.by()).equals(firstDotOf(copy.written()))))
+    private List<Part> joinedDuplicates(List<Part> duplicates) {
+        List<Removal> removals = duplicates.stream()
+                .flatMap(duplicate -> duplicate.removals().stream()
+                        .filter(removal -> !firstDotOf(removal.by()).equals(firstDotOf(duplicate.written()))))
                 .toList();
-        Part kept = copies.stream().min(FIRST_COPY).orElseThrow();
-        List<Part> joined = new ArrayList<>(copies.size());
-        for (Part copy : copies) {
-            Part with = copy;
+        Part kept = duplicates.stream().min(FIRST_DUPLICATE).orElseThrow();
+        List<Part> joined = new ArrayList<>(duplicates.size());
+        for (Part duplicate : duplicates) {
+            Part with = duplicate;
             for (Removal removal : removals) {
                 with = with.with(removal);
             }
-            joined.add(with.isLive() && !copy.equals(kept) ? with.removedBy(kept.written()) : with);
+            joined.add(with.isLive() && !duplicate.equals(kept) ? with.removedBy(kept.written()) : with);
         }
         return joined;
     }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * outlive the document's {@link RecentChanges}, so a copy that a silent node has stored is recognised whenever it turns
  * up. Immutable.
  *
- * @param copies each with the dot and time of one copy, and the digest of the change
+ * @param duplicates each with the dot and time of one copy, and the digest of the change
  */
-record ResentChanges(List<ReplacedWrite> copies) {
+record ResentChanges(List<ReplacedWrite> duplicates) {
     static final ResentChanges NONE = new ResentChanges(List.of());
 
     private record ChangeId(long keyHash, int digest) {}
@@ -35,14 +35,14 @@ record ResentChanges(List<ReplacedWrite> copies) {
         long oldestTime = state.latestTime() - HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS);
         return new ResentChanges(state.replaced().resent().entries().stream()
                 .map(ResentWrites.Entry::write)
-                .filter(copy -> copy.time() >= oldestTime)
+                .filter(duplicate -> duplicate.time() >= oldestTime)
                 .toList());
     }
 
     RecentChanges.@Nullable Found find(long keyHash) {
-        for (ReplacedWrite copy : copies) {
-            if (copy.keyHash() == keyHash) {
-                return new RecentChanges.Found(new Stamp(copy.dot(), copy.time()), (short) copy.valueDigest());
+        for (ReplacedWrite duplicate : duplicates) {
+            if (duplicate.keyHash() == keyHash) {
+                return new RecentChanges.Found(new Stamp(duplicate.dot(), duplicate.time()), (short) duplicate.valueDigest());
             }
         }
         return null;
@@ -50,13 +50,13 @@ record ResentChanges(List<ReplacedWrite> copies) {
 
     /** Returns the copies of each resent change that has several, here or in the log, in the order of their dots. */
     List<List<ReplacedWrite>> repeatedIn(RecentChanges log) {
-        if (copies.isEmpty()) {
+        if (duplicates.isEmpty()) {
             return List.of();
         }
         Map<ChangeId, SortedMap<Dot, ReplacedWrite>> byChange = new LinkedHashMap<>();
-        for (ReplacedWrite copy : withCopiesIn(log)) {
-            byChange.computeIfAbsent(new ChangeId(copy.keyHash(), copy.valueDigest()), id -> new TreeMap<>())
-                    .put(copy.dot(), copy);
+        for (ReplacedWrite duplicate : withDuplicatesIn(log)) {
+            byChange.computeIfAbsent(new ChangeId(duplicate.keyHash(), duplicate.valueDigest()), id -> new TreeMap<>())
+                    .put(duplicate.dot(), duplicate);
         }
         return byChange.values().stream()
                 .filter(byDot -> byDot.size() > 1)
@@ -64,9 +64,9 @@ record ResentChanges(List<ReplacedWrite> copies) {
                 .toList();
     }
 
-    private List<ReplacedWrite> withCopiesIn(RecentChanges log) {
-        long[] keys = copies.stream().mapToLong(ReplacedWrite::keyHash).sorted().toArray();
-        List<ReplacedWrite> all = new ArrayList<>(copies);
+    private List<ReplacedWrite> withDuplicatesIn(RecentChanges log) {
+        long[] keys = duplicates.stream().mapToLong(ReplacedWrite::keyHash).sorted().toArray();
+        List<ReplacedWrite> all = new ArrayList<>(duplicates);
         for (RecentChanges.Group group : log.groups()) {
             for (int i = 0; i < group.size(); i++) {
                 if (Arrays.binarySearch(keys, group.keyHashes()[i]) >= 0) {

@@ -269,10 +269,10 @@ record Tally(
     }
 
     /** Whether this change has replaced increments that still count in another copy of this tally. */
-    boolean hasResetSomeOf(Tally copy, Dot change) {
-        return ORDER.compare(this, copy) == 0
-                && copy.isLive()
-                && resetPointAmong(change::equals).counter() > copy.resetPoint().counter();
+    boolean hasResetSomeOf(Tally duplicate, Dot change) {
+        return ORDER.compare(this, duplicate) == 0
+                && duplicate.isLive()
+                && resetPointAmong(change::equals).counter() > duplicate.resetPoint().counter();
     }
 
     /** Returns the tally without the increment with this counter, because another actor has counted it too. */

@@ -185,7 +185,7 @@ final class UninformedWrite {
             }
             // First drop the removals that only mark a retry's duplicate, and those that this write has made under
             // another dot than the part's own. Its ordinary removal is dropped only if the client had read the part.
-            Part one = part.withoutRemovals(removal -> isCopy(part, removal)
+            Part one = part.withoutRemovals(removal -> isDuplicate(part, removal)
                     || removal.by().equals(stamp)
                             && !removal.written().equals(part.written().dot()));
             Part original = one.withoutRemovals(removal -> removal.by().equals(stamp));
@@ -201,7 +201,7 @@ final class UninformedWrite {
     }
 
     /** Whether the part was removed because it is a copy, which a retried change has written at another node. */
-    private boolean isCopy(Part part, Removal removal) {
+    private boolean isDuplicate(Part part, Removal removal) {
         return !removal.by().equals(part.written()) && repeated.isSameChange(removal.by(), part.written());
     }
 

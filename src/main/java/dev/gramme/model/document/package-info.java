@@ -68,7 +68,7 @@
  *
  * <p>A change that was hedged, or resent by a node, must act once however busy the document is. The key remembers these
  * few changes apart from the log ({@link ResentChanges}), and a merge infers what the log has forgotten of them
- * ({@link LateCopies}).
+ * ({@link LateDuplicates}).
  *
  * <p>Merged documents are equal on all nodes that hold the same siblings, because siblings are merged in the order of
  * their dots.

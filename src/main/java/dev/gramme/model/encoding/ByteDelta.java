@@ -22,35 +22,35 @@ public final class ByteDelta {
 
     private static final int TARGET_STEP = 7;
     private static final int SAMPLE_BYTES = 2 * Long.BYTES;
-    private static final int MIN_RUN_BYTES = 64;
+    private static final int MIN_MATCH_BYTES = 64;
 
     /** A delta copies at most this multiple of its base, so that a short one can't exhaust the memory. */
     private static final int MAX_COPIES = 2;
 
-    private record Run(int targetOffset, int baseOffset, int length) {}
+    private record Match(int targetOffset, int baseOffset, int length) {}
 
     private ByteDelta() {}
 
     /** Returns null unless the delta is shorter than the target by about {@code minSavedBytes} or more. */
     public static @Nullable Bytes between(Bytes base, Bytes target, int minSavedBytes) {
-        List<Run> runs = sharedRuns(base.array(), target.array());
-        int saved = runs.stream().mapToInt(run -> run.length - SAMPLE_BYTES).sum();
+        List<Match> matches = sharedMatches(base.array(), target.array());
+        int saved = matches.stream().mapToInt(match -> match.length - SAMPLE_BYTES).sum();
         if (saved < minSavedBytes) {
             return null;
         }
-        runs.add(new Run(target.size(), 0, 0));
+        matches.add(new Match(target.size(), 0, 0));
         ByteWriter out = new ByteWriter(target.size() - saved + 2 * SAMPLE_BYTES);
         int end = 0;
-        for (Run run : runs) {
-            int literal = run.targetOffset - end;
+        for (Match match : matches) {
+            int literal = match.targetOffset - end;
             out.count(literal).raw(target.array(), end, literal);
-            out.count(run.baseOffset).count(run.length);
-            end = run.targetOffset + run.length;
+            out.count(match.baseOffset).count(match.length);
+            end = match.targetOffset + match.length;
         }
         return out.toBytes();
     }
 
-    private static List<Run> sharedRuns(byte[] base, byte[] target) {
+    private static List<Match> sharedMatches(byte[] base, byte[] target) {
         int[] offsets = new int[4 * Integer.highestOneBit(base.length / BASE_STEP + 1)];
         for (int at = BASE_STEP; at + SAMPLE_BYTES <= base.length; at += BASE_STEP) {
             int slot = hash(base, at) & (offsets.length - 1);
@@ -59,7 +59,7 @@ public final class ByteDelta {
                 offsets[slot] = at;
             }
         }
-        List<Run> runs = new ArrayList<>();
+        List<Match> matches = new ArrayList<>();
         long copiesLeft = (long) MAX_COPIES * base.length;
         int end = 0;
         for (int at = 0; at + SAMPLE_BYTES <= target.length; at = Math.max(end, at + TARGET_STEP)) {
@@ -67,28 +67,28 @@ public final class ByteDelta {
             if (from == 0 || word(base, from) != word(target, at)) {
                 continue;
             }
-            Run run = runAround(base, from, target, at, end);
-            if (run.length > copiesLeft) {
+            Match match = matchAround(base, from, target, at, end);
+            if (match.length > copiesLeft) {
                 break;
             }
-            if (run.length >= MIN_RUN_BYTES) {
-                runs.add(run);
-                copiesLeft -= run.length;
-                end = run.targetOffset + run.length;
+            if (match.length >= MIN_MATCH_BYTES) {
+                matches.add(match);
+                copiesLeft -= match.length;
+                end = match.targetOffset + match.length;
             }
         }
-        return runs;
+        return matches;
     }
 
     /** Extends a match in both directions, but not before {@code first} in the target. */
-    private static Run runAround(byte[] base, int from, byte[] target, int at, int first) {
+    private static Match matchAround(byte[] base, int from, byte[] target, int at, int first) {
         int mismatch = Arrays.mismatch(base, from, base.length, target, at, target.length);
         int after = mismatch < 0 ? target.length - at : mismatch;
         int before = 0;
         while (before < Math.min(from, at - first) && base[from - before - 1] == target[at - before - 1]) {
             before++;
         }
-        return new Run(at - before, from - before, before + after);
+        return new Match(at - before, from - before, before + after);
     }
 
     private static int hash(byte[] bytes, int at) {

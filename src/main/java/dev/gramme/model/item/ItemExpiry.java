@@ -42,20 +42,20 @@ public final class ItemExpiry {
      * Begins the idempotency keys of these deletes. A client's key comes in an HTTP header, and so can't begin with a
      * zero byte.
      */
-    private static final String MARK = "\0expired";
+    private static final String MARKER = "\0expired";
 
-    private static final Bytes MARK_BYTES = Bytes.utf8(MARK);
+    private static final Bytes MARKER_BYTES = Bytes.utf8(MARKER);
 
     private ItemExpiry() {}
 
     /** Returns an idempotency key by which a stream tells the delete of an expired item from a client's. */
     public static Bytes marked(Bytes idempotencyKey) {
-        return Bytes.utf8(MARK + HexFormat.of().formatHex(idempotencyKey.array()));
+        return Bytes.utf8(MARKER + HexFormat.of().formatHex(idempotencyKey.array()));
     }
 
     /** Whether this is the tombstone of an expired item, and not of a client's delete. */
     public static boolean isBy(Content content) {
-        return content.tombstone() && content.idempotencyKey().startsWith(MARK_BYTES);
+        return content.tombstone() && content.idempotencyKey().startsWith(MARKER_BYTES);
     }
 
     /** Returns the condition that holds for expired items. The attribute has the expiry in seconds since 1970. */

@@ -130,7 +130,7 @@ public final class MergedItemWrite {
                 throw Refusal.of(Failure.NO_MEMORY, PutOutcome.NO_MEMORY.detail());
             }
             RequestOptions again = first instanceof PutOutcome.Indeterminate
-                    ? ANY_NODE.withCopy(RequestOptions.Copy.FURTHER)
+                    ? ANY_NODE.withDuplicate(RequestOptions.Duplicate.FURTHER)
                     : ANY_NODE;
             return isDone(first)
                     ? then.get()

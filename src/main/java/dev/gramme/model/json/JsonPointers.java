@@ -1,6 +1,6 @@
 package dev.gramme.model.json;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -15,12 +15,12 @@ public final class JsonPointers {
     private JsonPointers() {}
 
     /** Returns how to correct a text that is not a pointer; empty if it is one. */
-    public static Optional<Objection> objection(String pointer) {
+    public static Optional<Rejection> rejection(String pointer) {
         if (!pointer.isEmpty() && pointer.charAt(0) != '/') {
-            return Objection.of("it must begin with a slash, as in " + meant(pointer));
+            return Rejection.of("it must begin with a slash, as in " + meant(pointer));
         }
         return pointer.indexOf('~') >= 0 && UNKNOWN_ESCAPE.matcher(pointer).find()
-                ? Objection.of("write ~0 for a tilde in a name, and ~1 for a slash")
+                ? Rejection.of("write ~0 for a tilde in a name, and ~1 for a slash")
                 : Optional.empty();
     }
 

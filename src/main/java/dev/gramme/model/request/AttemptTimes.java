@@ -1,6 +1,6 @@
 package dev.gramme.model.request;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.ReplacedWrites;
@@ -91,19 +91,19 @@ public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMill
     }
 
     /** Returns why this attempt must not write a value or a tombstone over {@code state}; empty if it may. */
-    public Optional<Objection> objection(VersionSet state, ConflictPolicy policy, RetryWindow window, long nowMillis) {
+    public Optional<Rejection> rejection(VersionSet state, ConflictPolicy policy, RetryWindow window, long nowMillis) {
         // If the last write wins, a forgotten write simply loses against those that have pushed it out.
         if (mayBeForgottenBy(state, window) && (isFirst() || policy != ConflictPolicy.LAST_WRITE_WINS)) {
-            return Objection.of(FORGOTTEN);
+            return Rejection.of(FORGOTTEN);
         }
-        return objectionToReplacing(state, nowMillis).or(() -> objectionAt(nowMillis, deadlineMillis));
+        return rejectionOfReplacing(state, nowMillis).or(() -> rejectionAt(nowMillis, deadlineMillis));
     }
 
     /** Returns why this attempt can neither replace the siblings of {@code state} nor yield to them. */
-    public Optional<Objection> objectionToReplacing(VersionSet state, long nowMillis) {
+    public Optional<Rejection> rejectionOfReplacing(VersionSet state, long nowMillis) {
         long latestMillis = HybridLogicalClock.millis(state.latestTime());
         return latestMillis >= hedgeMillis && (isFirst() || isInFuture(latestMillis, nowMillis))
-                ? Objection.of("the key has a version that is dated after this attempt")
+                ? Rejection.of("the key has a version that is dated after this attempt")
                 : Optional.empty();
     }
 
@@ -112,18 +112,18 @@ public record AttemptTimes(long firstMillis, long hedgeMillis, long deadlineMill
      *
      * @param forgottenTime the document remembers all changes after this hybrid logical time
      */
-    public Optional<Objection> objectionToChange(long forgottenTime, long nowMillis) {
+    public Optional<Rejection> rejectionOfChange(long forgottenTime, long nowMillis) {
         return isSinceFirst(forgottenTime)
-                ? Objection.of(FORGOTTEN)
-                : objectionAt(nowMillis, deadlineMillis + DOCUMENT_GRACE_MILLIS);
+                ? Rejection.of(FORGOTTEN)
+                : rejectionAt(nowMillis, deadlineMillis + DOCUMENT_GRACE_MILLIS);
     }
 
-    private Optional<Objection> objectionAt(long nowMillis, long endMillis) {
+    private Optional<Rejection> rejectionAt(long nowMillis, long endMillis) {
         if (isInFuture(firstMillis, nowMillis)) {
-            return Objection.of("the first attempt is dated " + (firstMillis - nowMillis) + " ms in the future");
+            return Rejection.of("the first attempt is dated " + (firstMillis - nowMillis) + " ms in the future");
         }
         return nowMillis >= endMillis
-                ? Objection.of("the attempt came " + (nowMillis - deadlineMillis) + " ms after its deadline")
+                ? Rejection.of("the attempt came " + (nowMillis - deadlineMillis) + " ms after its deadline")
                 : Optional.empty();
     }
 

@@ -1,6 +1,6 @@
 package dev.gramme.model.request;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
@@ -36,18 +36,18 @@ public record Preconditions(
      * @param seen the causal context that the client has sent. Unless it is empty, it is a third condition: it must
      *     include the current version
      */
-    public Optional<Objection> objection(Version current, CausalContext seen) {
+    public Optional<Rejection> rejection(Version current, CausalContext seen) {
         boolean hasValue = !current.content().tombstone();
         if (match != null && !(hasValue && match.names(current.dot()))) {
-            return Objection.of("If-Match does not hold; the key has " + (hasValue ? "another ETag" : "no value"));
+            return Rejection.of("If-Match does not hold; the key has " + (hasValue ? "another ETag" : "no value"));
         }
         if (noneMatch != null && hasValue && noneMatch.names(current.dot())) {
-            return Objection.of(
+            return Rejection.of(
                     "If-None-Match does not hold; the key has " + (noneMatch.isAny() ? "a value" : "that ETag"));
         }
         return seen.isEmpty() || seen.covers(current.dot())
                 ? Optional.empty()
-                : Objection.of("the Gramme-Context is outdated; the key was written or deleted since it was read");
+                : Rejection.of("the Gramme-Context is outdated; the key was written or deleted since it was read");
     }
 
     /**

@@ -24,9 +24,9 @@ public record RequestOptions(
         int ttlSeconds,
         @Nullable NodeId preferred,
         @Nullable AttemptTimes attempt,
-        Copy copy) {
+        Duplicate duplicate) {
     /** Says whether the node that forwards a put has sent it to another coordinator too. */
-    public enum Copy {
+    public enum Duplicate {
         FIRST,
         FURTHER,
         /** Tells a coordinator that has written the first copy of a further one. It never makes a version. */
@@ -55,20 +55,20 @@ public record RequestOptions(
     public static final RequestOptions FROM_MAJORITY = STRICT.withR(MAJORITY);
 
     public RequestOptions(int r, int w, Quorum quorum, int timeoutMillis, int ttlSeconds, @Nullable NodeId preferred) {
-        this(r, w, quorum, timeoutMillis, ttlSeconds, preferred, null, Copy.FIRST);
+        this(r, w, quorum, timeoutMillis, ttlSeconds, preferred, null, Duplicate.FIRST);
     }
 
-    public RequestOptions withCopy(Copy other) {
+    public RequestOptions withDuplicate(Duplicate other) {
         return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, preferred, attempt, other);
     }
 
     /** Whether another coordinator may have this write too, from the client or from a node. */
     public boolean isResent() {
-        return copy != Copy.FIRST || (attempt != null && !attempt.isFirst());
+        return duplicate != Duplicate.FIRST || (attempt != null && !attempt.isFirst());
     }
 
     public RequestOptions withAttempt(@Nullable AttemptTimes times) {
-        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, preferred, times, copy);
+        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, preferred, times, duplicate);
     }
 
     /** Whether only owners count, and no fallbacks. */
@@ -77,19 +77,19 @@ public record RequestOptions(
     }
 
     public RequestOptions withR(int replicas) {
-        return new RequestOptions(replicas, w, quorum, timeoutMillis, ttlSeconds, preferred, attempt, copy);
+        return new RequestOptions(replicas, w, quorum, timeoutMillis, ttlSeconds, preferred, attempt, duplicate);
     }
 
     public RequestOptions withW(int replicas) {
-        return new RequestOptions(r, replicas, quorum, timeoutMillis, ttlSeconds, preferred, attempt, copy);
+        return new RequestOptions(r, replicas, quorum, timeoutMillis, ttlSeconds, preferred, attempt, duplicate);
     }
 
     public RequestOptions withQuorum(Quorum other) {
-        return new RequestOptions(r, w, other, timeoutMillis, ttlSeconds, preferred, attempt, copy);
+        return new RequestOptions(r, w, other, timeoutMillis, ttlSeconds, preferred, attempt, duplicate);
     }
 
     public RequestOptions withTimeoutMillis(int millis) {
-        return new RequestOptions(r, w, quorum, millis, ttlSeconds, preferred, attempt, copy);
+        return new RequestOptions(r, w, quorum, millis, ttlSeconds, preferred, attempt, duplicate);
     }
 
     /** Returns the options with the timeout shortened by the time that the request has already taken. */
@@ -98,11 +98,11 @@ public record RequestOptions(
     }
 
     public RequestOptions withTtlSeconds(int seconds) {
-        return new RequestOptions(r, w, quorum, timeoutMillis, seconds, preferred, attempt, copy);
+        return new RequestOptions(r, w, quorum, timeoutMillis, seconds, preferred, attempt, duplicate);
     }
 
     public RequestOptions withPreferred(@Nullable NodeId owner) {
-        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, owner, attempt, copy);
+        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, owner, attempt, duplicate);
     }
 
     public RequestOptions withoutPreferred() {

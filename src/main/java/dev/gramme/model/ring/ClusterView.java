@@ -1,6 +1,6 @@
 package dev.gramme.model.ring;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -168,11 +168,11 @@ public final class ClusterView {
     }
 
     /** Returns which nodes must be upgraded before a feature of this format can be used; empty if none. */
-    public Optional<Objection> objectionTo(String feature, int format) {
+    public Optional<Rejection> rejectionOf(String feature, int format) {
         SortedSet<NodeId> older = nodesNotUnderstanding(format);
         return older.isEmpty()
                 ? Optional.empty()
-                : Objection.of(feature + " needs the new version on all members: upgrade " + older + " first");
+                : Rejection.of(feature + " needs the new version on all members: upgrade " + older + " first");
     }
 
     /** Whether {@code node} understands messages of {@code format}, as far as is known. */

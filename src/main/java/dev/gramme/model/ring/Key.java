@@ -27,7 +27,7 @@ public final class Key implements Comparable<Key> {
             Comparator.comparing(Key::bucket).thenComparing(Key::name).thenComparing(Key::sort);
 
     /** No bucket's name has it. */
-    public static final char RECORD_MARK = '/';
+    public static final char RECORD_MARKER = '/';
 
     private record SecondPart(Bytes sort, String encodedBucket, Bytes encodedName) {}
 
@@ -60,7 +60,7 @@ public final class Key implements Comparable<Key> {
         if (!name.isRecord()) {
             return new Key(bucket, name.key());
         }
-        SecondPart second = new SecondPart(name.sort(), bucket + RECORD_MARK + partitions, name.joined());
+        SecondPart second = new SecondPart(name.sort(), bucket + RECORD_MARKER + partitions, name.joined());
         Token token = Token.of(second.encodedBucket, second.encodedName)
                 .inPartitionOf(Token.of(bucket, name.key()), partitions);
         return new Key(bucket, name.key(), second, token);
@@ -72,13 +72,13 @@ public final class Key implements Comparable<Key> {
      * @throws IllegalArgumentException if there is none
      */
     public static Key decode(String bucket, Bytes name) {
-        int mark = bucket.indexOf(RECORD_MARK);
-        if (mark < 0) {
+        int marker = bucket.indexOf(RECORD_MARKER);
+        if (marker < 0) {
             return new Key(bucket, name);
         }
-        int partitions = Integer.parseInt(bucket, mark + 1, bucket.length(), 10);
+        int partitions = Integer.parseInt(bucket, marker + 1, bucket.length(), 10);
         if (partitions >= 1 && partitions <= Ring.MAX_PARTITIONS) {
-            Key key = of(bucket.substring(0, mark), FullName.split(name.array(), 0), partitions);
+            Key key = of(bucket.substring(0, marker), FullName.split(name.array(), 0), partitions);
             if (key.encodedBucket().equals(bucket)) {
                 return key;
             }

@@ -54,7 +54,7 @@ public record Topology(
     }
 
     /** Whether a transition is restoring the copies of an excluded member. */
-    public boolean restoresCopies() {
+    public boolean restoresReplicas() {
         return proposal != null && !proposal.excluded().isEmpty();
     }
 

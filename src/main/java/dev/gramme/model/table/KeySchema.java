@@ -81,17 +81,17 @@ public record KeySchema(List<Attribute> hashes, List<Attribute> ranges) {
 
     /** Whether the item has all attributes of this key, and their values pass {@link #checkValues}. */
     public boolean isValidIn(Item item) {
-        return isIn(item) && objection(item) == null;
+        return isIn(item) && rejection(item) == null;
     }
 
     /** @throws Refusal if one of the item's values for this key is empty or too long */
     public void checkValues(Item item) {
-        if (objection(item) instanceof Refusal refusal) {
+        if (rejection(item) instanceof Refusal refusal) {
             throw refusal;
         }
     }
 
-    private @Nullable Refusal objection(Item item) {
+    private @Nullable Refusal rejection(Item item) {
         for (Attribute attribute : attributes()) {
             if (attribute.of(item) instanceof Value value && value.sizeBytes() == 0) {
                 return Refusal.invalid(

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param lock null unless a transaction holds the key. It belongs to the accepted state too
  * @param changes the encoded writes that the bucket's change stream may not have published yet; empty unless the bucket
  *     has a stream with old and new values
- * @param plainPast the <em>plain</em> versions, written without Paxos, that were deleted or replaced before the key's
+ * @param preConsensusHistory the <em>plain</em> versions, written without Paxos, that were deleted or replaced before the key's
  *     first proposal. A member that was down may still hold them. They must not pass for stray writes, which a member
  *     makes alone while it does not know that the bucket is strong
  */
@@ -29,7 +29,7 @@ public record Register(
         Bytes requests,
         @Nullable KeyLock lock,
         Bytes changes,
-        CausalContext plainPast) {
+        CausalContext preConsensusHistory) {
     /** The dot of the tombstone that carries a promise for a key that was never written. */
     public static final Dot NEVER_WRITTEN = new Dot(0, 1);
 
@@ -60,10 +60,10 @@ public record Register(
         return alone(version).with(new Register(ballot, ballot, requests, lock, changes, CausalContext.EMPTY));
     }
 
-    /** Returns the {@link #plainPast} of a proposal that follows this state. */
-    public static CausalContext plainPastAfter(VersionSet latest) {
+    /** Returns the {@link #preConsensusHistory} of a proposal that follows this state. */
+    public static CausalContext preConsensusHistoryAfter(VersionSet latest) {
         if (isProposed(latest)) {
-            return of(latest).plainPast;
+            return of(latest).preConsensusHistory;
         }
         // Most keys have only a placeholder, and their first write should allocate nothing here.
         if (latest.context().size() == 1 && latest.context().covers(NEVER_WRITTEN)) {
@@ -73,19 +73,19 @@ public record Register(
                 .withoutDots(latest.siblings().stream().map(Version::dot).toList());
     }
 
-    public static VersionSet withPlainPast(VersionSet proposed, CausalContext past) {
+    public static VersionSet withPreConsensusHistory(VersionSet proposed, CausalContext history) {
         Register old = of(proposed);
-        return old.plainPast.equals(past)
+        return old.preConsensusHistory.equals(history)
                 ? proposed
-                : proposed.with(new Register(old.accepted, old.promised, old.requests, old.lock, old.changes, past));
+                : proposed.with(new Register(old.accepted, old.promised, old.requests, old.lock, old.changes, history));
     }
 
-    public static VersionSet withoutPlainPast(VersionSet state) {
-        return withPlainPast(state, CausalContext.EMPTY);
+    public static VersionSet withoutPreConsensusHistory(VersionSet state) {
+        return withPreConsensusHistory(state, CausalContext.EMPTY);
     }
 
-    public boolean hasPlainPast() {
-        return !plainPast.equals(CausalContext.EMPTY);
+    public boolean hasPreConsensusHistory() {
+        return !preConsensusHistory.equals(CausalContext.EMPTY);
     }
 
     /** Returns the state after its owner has promised a ballot. */
@@ -98,7 +98,7 @@ public record Register(
                 register.requests,
                 register.lock,
                 register.changes,
-                register.plainPast));
+                register.preConsensusHistory));
     }
 
     /** Returns a state with nothing but this version. */
@@ -140,7 +140,7 @@ public record Register(
         return one.with(null)
                 .merge(other.with(null))
                 .with(new Register(
-                        first.accepted, promised, requests, lock, changes, first.plainPast.join(second.plainPast)));
+                        first.accepted, promised, requests, lock, changes, first.preConsensusHistory.join(second.preConsensusHistory)));
     }
 
     @Override

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exchanges come from three sources, in this order of priority: the rebuild of incomplete partitions
  * ({@link PartitionRebuild}), requests of an operator or an index check, and the regular {@link ExchangeSchedule}. A
- * rebuild first tries to fetch the partition's file as a {@linkplain BulkCopies bulk copy}.
+ * rebuild first tries to fetch the partition's file as a {@linkplain FileTransfers bulk copy}.
  *
  * <p>A <em>pair</em> is a partition and one other owner of it. An exchange only marks itself as over, so every callback
  * that may end one must call {@link #removeEnded} afterwards, which reports the result and frees its place.
@@ -45,7 +45,7 @@ public final class ExchangeInitiator {
     private final IncompletePartitions incompletePartitions;
     private final PartitionRebuild partitionRebuild;
     private final LossCheck lossCheck;
-    private final BulkCopies bulkCopies;
+    private final FileTransfers fileTransfers;
     private final PendingRequests requests;
     private final BackgroundBudget backgroundBudget;
     private final BackgroundBudget recoveryBudget;
@@ -54,7 +54,7 @@ public final class ExchangeInitiator {
     /** When the last exchange of each pair began that brought all that the peer held. */
     private final Map<PartitionPeer, Long> caughtUpNanos = new HashMap<>();
     /** The bulk copies for rebuilds. Each takes the place of an exchange. */
-    private int copiesInProgress;
+    private int transfersInProgress;
 
     private @Nullable ClusterView view;
 
@@ -66,7 +66,7 @@ public final class ExchangeInitiator {
             OwnedStates ownedStates,
             TreeBuildQueue treeBuildQueue,
             IncompletePartitions incompletePartitions,
-            BulkCopies bulkCopies,
+            FileTransfers fileTransfers,
             PendingRequests requests,
             BackgroundBudget backgroundBudget) {
         this.self = self;
@@ -79,7 +79,7 @@ public final class ExchangeInitiator {
         this.lossCheck = new LossCheck(self, loopPartitions, incompletePartitions, requests);
         this.partitionRebuild =
                 new PartitionRebuild(self, loopPartitions, incompletePartitions, ownedStates, lossCheck);
-        this.bulkCopies = bulkCopies;
+        this.fileTransfers = fileTransfers;
         this.requests = requests;
         this.backgroundBudget = backgroundBudget;
         this.recoveryBudget = backgroundBudget.forRecovery();
@@ -173,7 +173,7 @@ public final class ExchangeInitiator {
             if (next == null) {
                 return;
             }
-            if (!startsBulkCopy(next, event) && isBuilt(next, event)) {
+            if (!startsFileTransfer(next, event) && isBuilt(next, event)) {
                 if (!recoveryBudget.isOpen(event.nanos())) {
                     return;
                 }
@@ -183,32 +183,32 @@ public final class ExchangeInitiator {
     }
 
     private boolean hasRoom() {
-        return active.size() + copiesInProgress < limits.atOnce();
+        return active.size() + transfersInProgress < limits.atOnce();
     }
 
-    private boolean startsBulkCopy(PartitionPeer pair, EventContext event) {
+    private boolean startsFileTransfer(PartitionPeer pair, EventContext event) {
         boolean starts =
                 partitionRebuild.takeBulkAttempt(pair, event.cluster().view().topology())
-                        && bulkCopies.start(
+                        && fileTransfers.start(
                                 pair.partition(),
                                 pair.peer(),
                                 recoveryBudget,
-                                (keys, at) -> bulkCopyEnded(pair, keys > 0, at),
+                                (keys, at) -> fileTransferEnded(pair, keys > 0, at),
                                 event);
-        copiesInProgress += starts ? 1 : 0;
+        transfersInProgress += starts ? 1 : 0;
         return starts;
     }
 
-    private void bulkCopyEnded(PartitionPeer pair, boolean isInstalled, EventContext event) {
-        copiesInProgress--;
-        partitionRebuild.bulkCopyEnded(
+    private void fileTransferEnded(PartitionPeer pair, boolean isInstalled, EventContext event) {
+        transfersInProgress--;
+        partitionRebuild.fileTransferEnded(
                 pair.partition(), isInstalled, event.cluster().view().topology());
         adoptView(event.cluster().view(), event.nanos());
         beginRebuilds(event);
     }
 
     private boolean isBeingCompared(int partition) {
-        return bulkCopies.isCopying(partition)
+        return fileTransfers.isCopying(partition)
                 || active.stream().anyMatch(exchange -> exchange.partitionPeer.partition() == partition);
     }
 
@@ -291,7 +291,7 @@ public final class ExchangeInitiator {
             exchange.end(ExchangeStatus.BROKEN);
         } else if (!now.isReadable(partitionPeer.peer())) {
             exchange.end(ExchangeStatus.SILENT);
-        } else if (bulkCopies.isCopying(partitionPeer.partition())) {
+        } else if (fileTransfers.isCopying(partitionPeer.partition())) {
             exchange.end(ExchangeStatus.BUSY);
         }
         if (!isActive(partitionPeer)) {

@@ -68,7 +68,7 @@ final class PartitionRebuild {
 
         final long epoch;
         final Set<NodeId> comparedWith = new HashSet<>();
-        final Set<NodeId> askedForBulkCopy = new HashSet<>();
+        final Set<NodeId> askedForFileTransfer = new HashSet<>();
         final Map<NodeId, Backoff> backoffs = new HashMap<>();
         /**
          * The barrier in flight; null if there is none. A barrier is an empty write to the log that follows
@@ -236,14 +236,14 @@ final class PartitionRebuild {
      * installed.
      */
     boolean takeBulkAttempt(PartitionPeer pair, Topology topology) {
-        return rebuild(pair.partition(), topology).askedForBulkCopy.add(pair.peer());
+        return rebuild(pair.partition(), topology).askedForFileTransfer.add(pair.peer());
     }
 
-    void bulkCopyEnded(int partition, boolean isInstalled, Topology topology) {
+    void fileTransferEnded(int partition, boolean isInstalled, Topology topology) {
         next = partition;
         if (isInstalled) {
             rebuild(partition, topology)
-                    .askedForBulkCopy
+                    .askedForFileTransfer
                     .addAll(topology.settled().owners(partition));
             nearlyDone.add(partition);
         }

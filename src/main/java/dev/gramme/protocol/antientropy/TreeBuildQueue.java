@@ -79,7 +79,7 @@ public final class TreeBuildQueue {
             ofRebuilds.and(partitions);
             int partition = (ofRebuilds.isEmpty() ? partitions : ofRebuilds).nextSetBit(0);
             boolean isRecovery =
-                    !ofRebuilds.isEmpty() || event.cluster().view().topology().restoresCopies();
+                    !ofRebuilds.isEmpty() || event.cluster().view().topology().restoresReplicas();
             BackgroundBudget budget = isRecovery ? recoveryBudget : backgroundBudget;
             if (partition < 0 || !budget.isOpen(event.nanos()) || !buildSlice(partition, budget, event)) {
                 return;

@@ -189,7 +189,7 @@ public final class BackupReader {
         PurgeFence purgedFence = context.cluster().purgeFences().purgedFence(partition);
         return new BackupReply(
                 ReplicaStatus.OK,
-                CopyState.of(self, partition, view),
+                ReplicaCondition.of(self, partition, view),
                 page,
                 fence,
                 purgedFence,
@@ -217,7 +217,7 @@ public final class BackupReader {
         // The partition may have lost data while the page was being read, and the backup would take a page with gaps
         // for complete. So the status is checked only now.
         ReplicaStatus status =
-                CopyState.status(self, partition, context.cluster().view().topology(), incompletePartitions);
+                ReplicaCondition.status(self, partition, context.cluster().view().topology(), incompletePartitions);
         return status == ReplicaStatus.OK ? answer(partition, page, fence, context) : BackupReply.refused(status);
     }
 }

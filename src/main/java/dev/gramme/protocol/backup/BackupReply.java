@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupReply(
         ReplicaStatus status,
-        CopyState copy,
+        ReplicaCondition condition,
         BackupPage page,
         PurgeFence fence,
         PurgeFence purgedFence,
@@ -36,14 +36,14 @@ public record BackupReply(
     /** The same with what is known of the tree, if the node did not refuse. */
     BackupReply with(@Nullable Long knownRoot, List<Long> knownLeaves) {
         return status == ReplicaStatus.OK
-                ? new BackupReply(status, copy, page, fence, purgedFence, dated, knownRoot, knownLeaves)
+                ? new BackupReply(status, condition, page, fence, purgedFence, dated, knownRoot, knownLeaves)
                 : this;
     }
 
     public static BackupReply refused(ReplicaStatus status) {
         return new BackupReply(
                 status,
-                CopyState.UNCHECKED,
+                ReplicaCondition.UNCHECKED,
                 new BackupPage(false, List.of(), false),
                 PurgeFence.NONE,
                 PurgeFence.NONE,

@@ -6,7 +6,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import java.util.List;
@@ -32,15 +32,15 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
     }
 
     /** @param before the bucket as the absent members know it */
-    public Optional<Objection> objectionToStrong(BucketProperties before) {
-        return objectionToPlainWrites(before).or(this::objectionToVersions);
+    public Optional<Rejection> rejectionOfStrong(BucketProperties before) {
+        return rejectionOfPlainWrites(before).or(this::rejectionOfVersions);
     }
 
     /** @param before the bucket as the absent members know it */
-    public Optional<Objection> objectionToStream(BucketProperties before) {
+    public Optional<Rejection> rejectionOfStream(BucketProperties before) {
         return before.policy() == ConflictPolicy.STRONG
-                ? objectionToMajorities().or(this::objectionToVersions)
-                : objectionToPlainWrites(before);
+                ? rejectionOfMajorities().or(this::rejectionOfVersions)
+                : rejectionOfPlainWrites(before);
     }
 
     /** Returns how long after the confirmation of a stream an absent member may still propose a write without event. */
@@ -57,31 +57,31 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
     }
 
     /** Any nodes make a sloppy quorum, so it does not matter which partitions they own. */
-    private Optional<Objection> objectionToPlainWrites(BucketProperties before) {
+    private Optional<Rejection> rejectionOfPlainWrites(BucketProperties before) {
         // The bucket's W may have been raised above the default, but the absent members may have missed that change
         // too, and would still acknowledge writes at the default. So the lower of the two counts.
         int w = Math.min(
                 BucketProperties.defaultQuorum(view.topology().fewestReplicas()), before.writeQuorum(view.ring()));
         return ids.size() < w
-                ? objectionToMajorities()
-                : Objection.of(ids + " did not answer, and could acknowledge writes alone at W = " + w);
+                ? rejectionOfMajorities()
+                : Rejection.of(ids + " did not answer, and could acknowledge writes alone at W = " + w);
     }
 
-    private Optional<Objection> objectionToMajorities() {
+    private Optional<Rejection> rejectionOfMajorities() {
         Topology topology = view.topology();
         boolean isAnyTheirs = IntStream.range(0, topology.settled().partitions())
                 .mapToObj(topology::quorums)
                 .flatMap(List::stream)
                 .anyMatch(owners -> 2 * owners.stream().filter(ids::contains).count() > owners.size());
         return isAnyTheirs
-                ? Objection.of(ids + " did not answer, and could decide some keys alone as a majority of their owners")
+                ? Rejection.of(ids + " did not answer, and could decide some keys alone as a majority of their owners")
                 : Optional.empty();
     }
 
     /** Older versions could drop a write that an absent member takes at W = 1, and propose without a lease. */
-    private Optional<Objection> objectionToVersions() {
-        return ids.isEmpty() || view.allSupport(Formats.STRAY_WRITES)
+    private Optional<Rejection> rejectionOfVersions() {
+        return ids.isEmpty() || view.allSupport(Formats.UNORDERED_WRITES)
                 ? Optional.empty()
-                : Objection.of(ids + " did not answer, and not all members are known to run version 0.6 or later");
+                : Rejection.of(ids + " did not answer, and not all members are known to run version 0.6 or later");
     }
 }

@@ -6,7 +6,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
@@ -99,7 +99,7 @@ public final class CatalogueReplica {
         for (BucketProperties other : others) {
             BucketProperties present = catalogue.get(other.bucket());
             if (!other.equals(present)
-                    && objection(other, Set.of(), Ring.MAX_REPLICAS).isEmpty()
+                    && rejection(other, Set.of(), Ring.MAX_REPLICAS).isEmpty()
                     && hasValidTimes(other)) {
                 BucketProperties merged = present == null ? other : present.merge(other);
                 if (!merged.equals(present) && replace(present, merged)) {
@@ -200,18 +200,18 @@ public final class CatalogueReplica {
     }
 
     /** Returns why the catalogue can't grow by this change of a bucket, as text for the client; empty if it can. */
-    public Optional<Objection> objectionToSize(BucketProperties next, Size most) {
+    public Optional<Rejection> rejectionOfSize(BucketProperties next, Size most) {
         Size after = size.plus(-1, catalogue.get(next.bucket())).plus(1, next);
         if (after.buckets() > Math.max(size.buckets(), most.buckets())) {
-            return Objection.of(most.buckets() + " buckets have properties of their own already, which is the limit"
+            return Rejection.of(most.buckets() + " buckets have properties of their own already, which is the limit"
                     + (most.equals(Size.MAX) ? "" : " while a member runs an older version")
                     + ": use one of those, or the defaults");
         }
         if (after.indexes() > Math.max(size.indexes(), most.indexes())) {
-            return Objection.of("a cluster has at most " + most.indexes() + " indexes: drop some first");
+            return Rejection.of("a cluster has at most " + most.indexes() + " indexes: drop some first");
         }
         return after.characters() > Math.max(size.characters(), most.characters())
-                ? Objection.of("the definitions of all tables would be too large: delete some tables or tags first")
+                ? Rejection.of("the definitions of all tables would be too large: delete some tables or tags first")
                 : Optional.empty();
     }
 
@@ -221,31 +221,31 @@ public final class CatalogueReplica {
      * @param named the properties that are being set. Only these are checked against N, because an R or W that was set
      *     earlier may exceed an N that has been lowered since
      */
-    public static Optional<Objection> objection(
+    public static Optional<Rejection> rejection(
             BucketProperties properties, Set<BucketProperty<?>> named, int replicas) {
         if (!NAME.matcher(properties.bucket()).matches()) {
-            return Objection.of("a bucket's name has 1 to 64 letters, digits, dots, dashes or underscores, not '"
+            return Rejection.of("a bucket's name has 1 to 64 letters, digits, dots, dashes or underscores, not '"
                     + properties.bucket() + "'");
         }
         ToIntFunction<BucketProperty<?>> most =
                 quorum -> named.contains(quorum) && !properties.usesMajorities() ? replicas : Ring.MAX_REPLICAS;
         if (properties.r() < 0 || properties.r() > most.applyAsInt(BucketProperty.R)) {
-            return Objection.of("r must be 1 to N = " + replicas + ", not " + properties.r());
+            return Rejection.of("r must be 1 to N = " + replicas + ", not " + properties.r());
         }
         if (properties.w() < 0 || properties.w() > most.applyAsInt(BucketProperty.W)) {
-            return Objection.of("w must be 1 to N = " + replicas + ", not " + properties.w());
+            return Rejection.of("w must be 1 to N = " + replicas + ", not " + properties.w());
         }
         try {
             BucketProperty.ALL.forEach(property -> property.validate(properties));
         } catch (IllegalArgumentException invalid) {
-            return Objection.of(String.valueOf(invalid.getMessage()));
+            return Rejection.of(String.valueOf(invalid.getMessage()));
         }
         if (properties.stream() instanceof ChangeStream stream
                 && stream.isHistory()
                 && properties.policy() != ConflictPolicy.STRONG) {
-            return Objection.of(
+            return Rejection.of(
                     "only a strong bucket can have a history, because the writes of others have no order: use keys");
         }
-        return properties.indexes().objection(properties.table() != null);
+        return properties.indexes().rejection(properties.table() != null);
     }
 }

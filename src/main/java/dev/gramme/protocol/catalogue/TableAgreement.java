@@ -14,7 +14,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -54,7 +54,7 @@ public final class TableAgreement {
          *
          * @param then receives the result, and the reason for a refusal if there is one
          */
-        void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then);
+        void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Rejection>> then);
 
         /** Merges buckets into the catalogue. */
         void learn(List<BucketProperties> buckets, Runnable then);
@@ -125,14 +125,14 @@ public final class TableAgreement {
                         .policy(ConflictPolicy.STRONG)
                         .quorums(1, 1)
                         .build(),
-                (drafted, objection) -> {
-                    if (objection.isEmpty()) {
+                (drafted, rejection) -> {
+                    if (rejection.isEmpty()) {
                         attempt();
                     } else {
                         done.accept(
                                 change.applyTo(null) == null
                                         ? new Agreed(null, null)
-                                        : new Refused(objection.get().reason()));
+                                        : new Refused(rejection.get().reason()));
                     }
                 });
     }
@@ -191,11 +191,11 @@ public final class TableAgreement {
             done.accept(new Agreed(present, null));
             return;
         }
-        node.draft(wanted.at(agreedTime), (drafted, objection) -> {
-            if (objection.isEmpty()) {
+        node.draft(wanted.at(agreedTime), (drafted, rejection) -> {
+            if (rejection.isEmpty()) {
                 write(present, drafted, unchanged);
             } else {
-                done.accept(new Refused(objection.get().reason()));
+                done.accept(new Refused(rejection.get().reason()));
             }
         });
     }

@@ -126,11 +126,11 @@ public final class ChangeStreams {
 
     private boolean isStopping;
 
-    /** @param run a name that is unique to this process, from which ids and idempotency keys are derived */
-    public ChangeStreams(NodeId self, Node node, LocalClient client, String run, long heapBytes) {
+    /** @param bootId a name that is unique to this process, from which ids and idempotency keys are derived */
+    public ChangeStreams(NodeId self, Node node, LocalClient client, String bootId, long heapBytes) {
         this.self = self;
         this.node = node;
-        this.requests = new StreamClient(node, client, run);
+        this.requests = new StreamClient(node, client, bootId);
         this.pagesInProgress = new ByteBudget(ByteBudget.scaled(BASE_PAGE_BYTES_IN_FLIGHT, heapBytes));
         this.headReads = new ByteBudget(ByteBudget.scaled(BASE_PAGE_BYTES_IN_FLIGHT, heapBytes));
         this.cachedHeads = new ByteBudget(ByteBudget.scaled(BASE_CACHED_BYTES, heapBytes));

@@ -161,7 +161,7 @@ public final class Notices implements OutboxConsumer {
                 && hasStreamOfKeys(key, event)) {
             added.add(partition, new Notice(key, /* isDeferred= */ true).entry(), wallMillis);
         }
-        return added.joinRecord(writeId, event.out());
+        return added.joinLogEntry(writeId, event.out());
     }
 
     private static boolean hasStreamOfKeys(Key key, EventContext event) {

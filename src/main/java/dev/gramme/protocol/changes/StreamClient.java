@@ -45,19 +45,19 @@ final class StreamClient {
 
     final ChangeStreams.Node node;
     private final InternalClient client;
-    private final String run;
+    private final String bootId;
     private long writes;
 
-    /** @param run a name that is unique to this process, from which ids and idempotency keys are derived */
-    StreamClient(ChangeStreams.Node node, LocalClient client, String run) {
+    /** @param bootId a name that is unique to this process, from which ids and idempotency keys are derived */
+    StreamClient(ChangeStreams.Node node, LocalClient client, String bootId) {
         this.node = node;
         this.client = new InternalClient(client);
-        this.run = run;
+        this.bootId = bootId;
     }
 
     /** Returns a number that no other call is likely to return, in this process or another. */
     long nextId() {
-        return ByteBuffer.wrap(Bytes.utf8(run + '/' + ++writes).sha256().array())
+        return ByteBuffer.wrap(Bytes.utf8(bootId + '/' + ++writes).sha256().array())
                 .getLong();
     }
 
@@ -98,7 +98,7 @@ final class StreamClient {
 
     /** Writes the head of a shard, or a page, if the conditions in {@code preconditions} hold. */
     void put(Key key, Content content, int ttlSeconds, Preconditions preconditions, Consumer<PutOutcome> then) {
-        Content named = content.withIdempotencyKey(Bytes.utf8(run + '/' + ++writes));
+        Content named = content.withIdempotencyKey(Bytes.utf8(bootId + '/' + ++writes));
         RequestOptions options = RequestOptions.DEFAULT.withTtlSeconds(ttlSeconds);
         send(new PutCommand(key, CausalContext.EMPTY, 0, named, options).withMode(preconditions), then);
     }

@@ -27,7 +27,7 @@ public final class ClockWatch {
     private static final long RETRY_NANOS = 250_000_000L;
 
     /** How long a starting node waits for a majority before it makes do with the members that it reaches. */
-    private static final long PATIENCE_NANOS = 10_000_000_000L;
+    private static final long TIMEOUT_NANOS = 10_000_000_000L;
 
     private final NodeId self;
     private final SplittableRandom random;
@@ -231,7 +231,7 @@ public final class ClockWatch {
             return;
         }
         ClusterTime before = time.isConfirmed() ? time : ClusterTime.UNCHECKED;
-        time = vote.result(before, machine.nanos() - startedNanos >= PATIENCE_NANOS);
+        time = vote.result(before, machine.nanos() - startedNanos >= TIMEOUT_NANOS);
         hasPolled |= !askedNanos.isEmpty();
         isPolling = false;
         isSettled = vote.isDecided() && ClusterTime.agree(time.offset(), time.clockOffset());

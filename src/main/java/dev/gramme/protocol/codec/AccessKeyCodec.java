@@ -9,7 +9,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.encoding.MalformedException;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
@@ -150,9 +150,9 @@ public final class AccessKeyCodec {
         String certificate = format >= Formats.KEY_PREFIXES ? in.text("a certificate's name") : "";
         boolean signs = format >= Formats.KEY_PREFIXES && in.flag("signs");
         Grant grant = new Grant(name, rights, buckets, ends, requests, bytes, certificate, signs);
-        Optional<Objection> objection = grant.objection();
-        if (objection.isPresent()) {
-            throw in.malformed(objection.get().reason());
+        Optional<Rejection> rejection = grant.rejection();
+        if (rejection.isPresent()) {
+            throw in.malformed(rejection.get().reason());
         }
         return grant;
     }

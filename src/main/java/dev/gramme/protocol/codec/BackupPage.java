@@ -46,7 +46,7 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
     private static final int FORMAT_WITHOUT_RANGES = 2;
     private static final int FORMAT_WITHOUT_LISTS = 3;
     private static final int FORMAT_WITHOUT_STUBS = 4;
-    private static final int FORMAT_WITHOUT_PLAIN_PASTS = 5;
+    private static final int FORMAT_WITHOUT_PRE_CONSENSUS_HISTORIES = 5;
 
     private static final int CHECKSUM_BYTES = 4;
 
@@ -95,12 +95,12 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
 
     /** Returns the oldest format that can express the states. */
     private int format() {
-        if (keyStates.stream().anyMatch(each -> Register.of(each.state()).hasPlainPast())) {
+        if (keyStates.stream().anyMatch(each -> Register.of(each.state()).hasPreConsensusHistory())) {
             return FORMAT;
         }
         if (keyStates.stream()
                 .anyMatch(each -> each.state().hasStubs() || each.state().hasResentWrites())) {
-            return FORMAT_WITHOUT_PLAIN_PASTS;
+            return FORMAT_WITHOUT_PRE_CONSENSUS_HISTORIES;
         }
         int format = FORMAT_WITHOUT_DOTS;
         for (Message.KeyState each : keyStates) {

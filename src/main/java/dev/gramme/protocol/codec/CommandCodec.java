@@ -87,8 +87,8 @@ public final class CommandCodec {
 
     private static final Quorum[] QUORUMS = Quorum.values();
 
-    private static final List<RequestOptions.Copy> COPIES =
-            List.of(RequestOptions.Copy.FIRST, RequestOptions.Copy.FURTHER, RequestOptions.Copy.REMINDER);
+    private static final List<RequestOptions.Duplicate> DUPLICATES =
+            List.of(RequestOptions.Duplicate.FIRST, RequestOptions.Duplicate.FURTHER, RequestOptions.Duplicate.REMINDER);
 
     private CommandCodec() {}
 
@@ -149,7 +149,7 @@ public final class CommandCodec {
         }
         if (format >= Formats.HEDGED_WRITES) {
             writeAttempt(out, options.attempt());
-            out.count(COPIES.indexOf(options.copy()));
+            out.count(DUPLICATES.indexOf(options.duplicate()));
         }
     }
 
@@ -258,7 +258,7 @@ public final class CommandCodec {
                     new AttemptTimes(in.int64("the first attempt"), in.int64("the hedge"), in.int64("the deadline")));
         }
         if (format >= Formats.HEDGED_WRITES) {
-            options = options.withCopy(COPIES.get(in.count("the kind of copy", COPIES.size() - 1)));
+            options = options.withDuplicate(DUPLICATES.get(in.count("the kind of copy", DUPLICATES.size() - 1)));
         }
         return kind == READ
                 ? new GetCommand(key, options)

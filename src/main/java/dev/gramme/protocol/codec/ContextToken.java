@@ -198,9 +198,9 @@ public final class ContextToken {
         mac.update((byte) format);
         mac.update(key.bucket().getBytes(StandardCharsets.UTF_8));
         byte[] name = key.encodedName().array();
-        byte mark = key.isRecord() ? (byte) Key.RECORD_MARK : 0;
+        byte marker = key.isRecord() ? (byte) Key.RECORD_MARKER : 0;
         int size = name.length;
-        mac.update(new byte[] {mark, (byte) (size >>> 24), (byte) (size >>> 16), (byte) (size >>> 8), (byte) size});
+        mac.update(new byte[] {marker, (byte) (size >>> 24), (byte) (size >>> 16), (byte) (size >>> 8), (byte) size});
         mac.update(name);
         mac.update(array, offset, length);
         return mac.doFinal();

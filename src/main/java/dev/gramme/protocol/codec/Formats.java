@@ -133,11 +133,11 @@ public final class Formats {
     public static final int INTERNAL_PURGES = 15;
 
     /** Pieces of partition files, and transfers that skip equal Merkle leaves. */
-    public static final int BULK_COPIES = 15;
+    public static final int FILE_TRANSFERS = 15;
     /** Indexes whose fields are made of several attributes. */
     static final int COMPOSITE_INDEXES = 15;
     /** The messages by which a node learns that its disk was rolled back. */
-    public static final int DISK_MARKS = 16;
+    public static final int DISK_EPOCHS = 16;
 
     /** Listings of many partitions in one message. */
     public static final int SURVEYS = 16;
@@ -158,7 +158,7 @@ public final class Formats {
     public static final int WITNESSES = 16;
 
     /** No message of its own: such members refuse or save the plain writes that reach a strong bucket. */
-    public static final int STRAY_WRITES = 16;
+    public static final int UNORDERED_WRITES = 16;
 
     /** The time of the bucket's stream, in a Prepare. */
     public static final int HISTORY_LEASES = 16;
@@ -205,7 +205,7 @@ public final class Formats {
     public static final int RETIRED_BUCKETS = 17;
 
     /** The versions that a strong key had replaced before its first proposal. */
-    public static final int PLAIN_PASTS = 17;
+    public static final int PRE_CONSENSUS_HISTORIES = 17;
 
     /** No new message: such members keep the history of the last hour. */
     public static final int LAST_HOUR = 17;
@@ -220,7 +220,7 @@ public final class Formats {
     public static final int STORAGE_REPORTS = 19;
 
     /** The error on which a node stops. */
-    public static final int LAST_WORDS = 17;
+    public static final int FATAL_ERROR = 17;
 
     /** Puts with only the difference from a document's previous state, or with only the outline of their read. */
     public static final int DOCUMENT_DELTAS = 18;

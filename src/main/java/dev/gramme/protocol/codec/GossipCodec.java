@@ -7,7 +7,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.IdentityReport;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
 import java.util.BitSet;
@@ -29,7 +29,7 @@ public final class GossipCodec {
     private static final int ALIVE = 0;
     private static final int ACCUSED = 1;
 
-    private static final MemberDescriptor.Standing[] STANDINGS = MemberDescriptor.Standing.values();
+    private static final MemberDescriptor.ServingState[] STANDINGS = MemberDescriptor.ServingState.values();
 
     private GossipCodec() {}
 
@@ -57,7 +57,7 @@ public final class GossipCodec {
 
     private static void write(ByteWriter out, Rumour rumour) {
         switch (rumour) {
-            case Rumour.Alive alive -> writeRecord(out.u8(ALIVE), alive.record());
+            case Rumour.Alive alive -> writeDescriptor(out.u8(ALIVE), alive.descriptor());
             case Rumour.Accused accused -> {
                 FieldCodec.writeNode(out.u8(ACCUSED), accused.member());
                 FieldCodec.writeNode(out.varint(accused.incarnation()).flag(accused.down()), accused.accuser());
@@ -68,7 +68,7 @@ public final class GossipCodec {
     private static Rumour readRumour(ByteReader in) {
         int kind = in.u8("kind of rumour");
         return switch (kind) {
-            case ALIVE -> new Rumour.Alive(readRecord(in));
+            case ALIVE -> new Rumour.Alive(readDescriptor(in));
             case ACCUSED ->
                 new Rumour.Accused(
                         FieldCodec.readNode(in), readIncarnation(in), in.flag("down"), FieldCodec.readNode(in));
@@ -76,15 +76,15 @@ public final class GossipCodec {
         };
     }
 
-    private static void writeRecord(ByteWriter out, MemberDescriptor record) {
-        FieldCodec.writeNode(out, record.id()).int64(record.bootId()).varint(record.incarnation());
-        out.u8(record.standing().ordinal()).text(record.bridge()).text(record.http());
-        out.text(record.zone()).count(record.weight()).flag(record.writable());
-        out.count(record.wireFormat()).text(record.program()).varint(record.storedBytes());
-        RingSnapshotCodec.writeProgress(out, record.progress());
+    private static void writeDescriptor(ByteWriter out, MemberDescriptor descriptor) {
+        FieldCodec.writeNode(out, descriptor.id()).int64(descriptor.bootId()).varint(descriptor.incarnation());
+        out.u8(descriptor.servingState().ordinal()).text(descriptor.bridge()).text(descriptor.http());
+        out.text(descriptor.zone()).count(descriptor.weight()).flag(descriptor.writable());
+        out.count(descriptor.wireFormat()).text(descriptor.program()).varint(descriptor.storedBytes());
+        RingSnapshotCodec.writeProgress(out, descriptor.progress());
     }
 
-    private static MemberDescriptor readRecord(ByteReader in) {
+    private static MemberDescriptor readDescriptor(ByteReader in) {
         return new MemberDescriptor(
                 FieldCodec.readNode(in),
                 in.int64("a run id"),
@@ -162,7 +162,7 @@ public final class GossipCodec {
             out.optional(m.accessKeys(), accessKeys -> AccessKeyCodec.write(out, format, accessKeys));
         }
         if (format >= Formats.CLUSTER_IDS) {
-            out.optional(m.provenance(), provenance -> writeProvenance(out, provenance));
+            out.optional(m.identityReport(), identityReport -> writeIdentityReport(out, identityReport));
         }
         if (format >= Formats.EVICTIONS && m.ring() instanceof RingSnapshot ring) {
             RingSnapshotCodec.writeEvictions(out, ring);
@@ -180,12 +180,12 @@ public final class GossipCodec {
         long lineage = format >= Formats.LINEAGES ? in.int64("lineage") : 0;
         AccessKeyTable accessKeys =
                 format >= Formats.ACCESS_KEYS && in.flag("access keys") ? AccessKeyCodec.read(in, format) : null;
-        Provenance provenance = format >= Formats.CLUSTER_IDS && in.flag("a provenance") ? readProvenance(in) : null;
+        IdentityReport identityReport = format >= Formats.CLUSTER_IDS && in.flag("a provenance") ? readIdentityReport(in) : null;
         if (format >= Formats.EVICTIONS && ring != null) {
             ring = RingSnapshotCodec.readEvictions(in, ring);
         }
         return new Message.Sync(
-                cluster, partitions, replicas, lineage, answers, gossip, ring, buckets, accessKeys, provenance);
+                cluster, partitions, replicas, lineage, answers, gossip, ring, buckets, accessKeys, identityReport);
     }
 
     static void writeEvictionQuestion(ByteWriter out, Message.EvictionQuestion m) {
@@ -235,14 +235,14 @@ public final class GossipCodec {
         return partitions;
     }
 
-    private static void writeProvenance(ByteWriter out, Provenance m) {
+    private static void writeIdentityReport(ByteWriter out, IdentityReport m) {
         out.int64(m.clusterId()).varint(m.ringVersion()).int64(m.ringHash());
         out.u8(m.facts().stream().mapToInt(fact -> 1 << fact.ordinal()).sum());
-        out.int64(m.judgedRun()).text(m.objection());
+        out.int64(m.judgedBootId()).text(m.rejection());
     }
 
-    private static Provenance readProvenance(ByteReader in) {
-        return new Provenance(
+    private static IdentityReport readIdentityReport(ByteReader in) {
+        return new IdentityReport(
                 in.int64("a cluster id"),
                 in.varint("version of the ring"),
                 in.int64("hash of the ring"),
@@ -251,9 +251,9 @@ public final class GossipCodec {
                 in.text("objection"));
     }
 
-    private static Set<Provenance.Fact> readFacts(ByteReader in) {
+    private static Set<IdentityReport.Fact> readFacts(ByteReader in) {
         int bits = in.u8("facts");
-        Set<Provenance.Fact> facts = EnumSet.allOf(Provenance.Fact.class);
+        Set<IdentityReport.Fact> facts = EnumSet.allOf(IdentityReport.Fact.class);
         if (bits >>> facts.size() != 0) {
             throw in.malformed("unknown facts " + bits);
         }

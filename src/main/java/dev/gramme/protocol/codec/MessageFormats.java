@@ -90,7 +90,7 @@ final class MessageFormats {
     }
 
     static int of(Message.PullPartition m) {
-        return m.knownLeaves().isEmpty() ? ofFence(m.purgedFence()) : Formats.BULK_COPIES;
+        return m.knownLeaves().isEmpty() ? ofFence(m.purgedFence()) : Formats.FILE_TRANSFERS;
     }
 
     static int of(Message.StatesPage m) {
@@ -121,8 +121,8 @@ final class MessageFormats {
                 when(
                         m.page().keys().stream()
                                 .anyMatch(key -> key.state() instanceof VersionSet state
-                                        && Register.of(state).hasPlainPast()),
-                        Formats.PLAIN_PASTS));
+                                        && Register.of(state).hasPreConsensusHistory()),
+                        Formats.PRE_CONSENSUS_HISTORIES));
     }
 
     private static int when(boolean isNeeded, int format) {
@@ -156,7 +156,7 @@ final class MessageFormats {
     private static int ofRegister(VersionSet state) {
         Register register = Register.of(state);
         return max(
-                when(register.hasPlainPast(), Formats.PLAIN_PASTS),
+                when(register.hasPreConsensusHistory(), Formats.PRE_CONSENSUS_HISTORIES),
                 when(register.lock() != null, Formats.TRANSACTIONS),
                 when(!register.changes().isEmpty(), Formats.CHANGES));
     }
@@ -290,7 +290,7 @@ final class MessageFormats {
                 ring != null && RingSnapshotCodec.hasEviction(ring)
                         ? Formats.EVICTIONS
                         : when(ring != null && RingSnapshotCodec.changesPlacement(ring), Formats.PLACEMENT),
-                sync.provenance() != null ? Formats.CLUSTER_IDS : when(sync.lineage() != 0, Formats.LINEAGES));
+                sync.identityReport() != null ? Formats.CLUSTER_IDS : when(sync.lineage() != 0, Formats.LINEAGES));
     }
 
     static int ofBuckets(Message.CataloguePage table) {

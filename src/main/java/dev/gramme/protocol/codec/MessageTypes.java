@@ -7,8 +7,8 @@ import static dev.gramme.protocol.codec.MessageType.SMALL_BYTES;
 import static dev.gramme.protocol.codec.MessageType.row;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.message.BulkPiece;
-import dev.gramme.protocol.message.BulkRequest;
+import dev.gramme.protocol.message.FilePiece;
+import dev.gramme.protocol.message.FileRequest;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.IntactReply;
@@ -162,7 +162,7 @@ final class MessageTypes {
         row(64, Message.ClockRequest.class, Formats.CLOCKS, MEMBERS)
                 .codec(ClockCodec::writeRequest, ClockCodec::readRequest),
         row(65, Message.ClockReply.class, Formats.CLOCKS, MEMBERS).codec(ClockCodec::writeReply, ClockCodec::readReply),
-        row(73, Message.DiskMarks.class, Formats.DISK_MARKS, MEMBERS).codec(DiskMarkCodec::write, DiskMarkCodec::read),
+        row(73, Message.DiskEpochs.class, Formats.DISK_EPOCHS, MEMBERS).codec(DiskEpochCodec::write, DiskEpochCodec::read),
 
         // Transfers
         row(10, Message.PullPartition.class, Formats.FIRST, TRANSFERS)
@@ -175,9 +175,9 @@ final class MessageTypes {
                 .codec(TransferCodec::writePage, TransferCodec::readPage)
                 .withSize(TransferCodec::sizeHint)
                 .withLaterFormats(MessageFormats::of),
-        row(53, BulkRequest.class, Formats.BULK_COPIES, TRANSFERS)
+        row(53, FileRequest.class, Formats.FILE_TRANSFERS, TRANSFERS)
                 .codec(TransferCodec::writeBulkRequest, TransferCodec::readBulkRequest),
-        row(54, BulkPiece.class, Formats.BULK_COPIES, TRANSFERS)
+        row(54, FilePiece.class, Formats.FILE_TRANSFERS, TRANSFERS)
                 .codec(TransferCodec::writeBulkPiece, TransferCodec::readBulkPiece)
                 .withSize(TransferCodec::sizeHint),
 
@@ -226,12 +226,12 @@ final class MessageTypes {
         row(29, PurgeReply.Done.class, Formats.FENCES, BY_SIZE).codec(PurgeCodec::writeDone, PurgeCodec::readDone),
         row(67, PurgeRequest.Inquiry.class, Formats.PURGE_WITNESSES, TRANSFERS)
                 .codec(PurgeCodec::writeInquiry, PurgeCodec::readInquiry),
-        row(68, PurgeReply.Testimony.class, Formats.PURGE_WITNESSES, BY_SIZE)
-                .codec(PurgeCodec::writeTestimony, PurgeCodec::readTestimony),
+        row(68, PurgeReply.PurgeStatus.class, Formats.PURGE_WITNESSES, BY_SIZE)
+                .codec(PurgeCodec::writePurgeStatus, PurgeCodec::readPurgeStatus),
 
         // Reports
-        row(106, Message.LastWords.class, Formats.LAST_WORDS, MEMBERS)
-                .codec(ReportCodec::writeLastWords, ReportCodec::readLastWords),
+        row(106, Message.FatalError.class, Formats.FATAL_ERROR, MEMBERS)
+                .codec(ReportCodec::writeFatalError, ReportCodec::readFatalError),
         row(37, Message.LoadRequest.class, Formats.LOADS, BY_SIZE)
                 .codec(ReportCodec::writeLoadRequest, ReportCodec::readLoadRequest),
         row(38, Message.LoadReport.class, Formats.LOADS, BY_SIZE)

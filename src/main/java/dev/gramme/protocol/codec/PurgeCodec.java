@@ -122,12 +122,12 @@ final class PurgeCodec {
         return new PurgeRequest.Inquiry(FieldCodec.readId(in), FieldCodec.readPartition(in), in.fence("a fence"));
     }
 
-    static void writeTestimony(ByteWriter out, PurgeReply.Testimony m) {
+    static void writePurgeStatus(ByteWriter out, PurgeReply.PurgeStatus m) {
         out.varint(m.id()).u8(m.knowledge().ordinal());
     }
 
-    static PurgeReply.Testimony readTestimony(ByteReader in) {
-        return new PurgeReply.Testimony(
+    static PurgeReply.PurgeStatus readPurgeStatus(ByteReader in) {
+        return new PurgeReply.PurgeStatus(
                 FieldCodec.readId(in), FieldCodec.readConstant(in, "knowledge", PurgeReply.Knowledge.values()));
     }
 

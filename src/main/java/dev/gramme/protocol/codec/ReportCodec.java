@@ -57,11 +57,11 @@ final class ReportCodec {
         return new Message.LinkProbeReply(in.int64("a boot id"), in.flag("serving"), in.bytes("padding"));
     }
 
-    static void writeLastWords(ByteWriter out, Message.LastWords m) {
+    static void writeFatalError(ByteWriter out, Message.FatalError m) {
         out.text(m.error());
     }
 
-    static Message.LastWords readLastWords(ByteReader in) {
-        return new Message.LastWords(in.text("an error"));
+    static Message.FatalError readFatalError(ByteReader in) {
+        return new Message.FatalError(in.text("an error"));
     }
 }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>if it has a register, the number {@link #REGISTER_MARKER}, the accepted and the promised ballot, and the recent
  *       requests; and if it is locked, {@link #LOCK_MARKER}, the transaction, its attempt and the lock's dot; and in a
  *       bucket with a history, {@link #CHANGES_MARKER} and the unsent changes; and if it has a plain past,
- *       {@link #PLAIN_PAST_MARKER}, its vector and its ranges;
+ *       {@link #PRE_CONSENSUS_HISTORY_MARKER}, its vector and its ranges;
  *   <li>in format 16, if there are {@link ResentWrites}, {@link #RESENT_MARKER}, their number, and each like a
  *       replaced write, with a flag;
  *   <li>in format 7, the number {@link #FORMAT_SEVEN_MARKER} and the dots of the context beyond its vector; in format
@@ -79,7 +79,7 @@ public final class StateCodec {
     private static final int RESENT_MARKER = CHANGES_MARKER + 1;
 
     /** Stands there at the end of a register, before its plain past. Since format 17. */
-    static final int PLAIN_PAST_MARKER = RESENT_MARKER + 1;
+    static final int PRE_CONSENSUS_HISTORY_MARKER = RESENT_MARKER + 1;
 
     private StateCodec() {}
 
@@ -142,7 +142,7 @@ public final class StateCodec {
                         + 64
                         + register.requests().size()
                         + register.changes().size()
-                        + 18 * register.plainPast().size();
+                        + 18 * register.preConsensusHistory().size();
     }
 
     /** Estimates how many bytes a sibling with this content takes. */

@@ -60,7 +60,7 @@ public final class StateDigest {
         if (register != null) {
             hash = with(with(with(hash, register.accepted()), register.promised()), register.requests());
             hash = register.changes().isEmpty() ? hash : with(hash, register.changes());
-            hash = register.hasPlainPast() ? with(hash, register.plainPast()) : hash;
+            hash = register.hasPreConsensusHistory() ? with(hash, register.preConsensusHistory()) : hash;
             KeyLock lock = register.lock();
             if (lock != null) {
                 hash = with(with(with(hash, lock.transaction()), lock.attempt()), lock.dot());

@@ -99,9 +99,9 @@ final class StrongCodec {
         if (!register.changes().isEmpty()) {
             out.count(StateCodec.CHANGES_MARKER).bytes(register.changes());
         }
-        if (register.hasPlainPast()) {
-            ContextCodec.writeContext(out.count(StateCodec.PLAIN_PAST_MARKER), register.plainPast());
-            ContextCodec.writeRanges(out, register.plainPast());
+        if (register.hasPreConsensusHistory()) {
+            ContextCodec.writeContext(out.count(StateCodec.PRE_CONSENSUS_HISTORY_MARKER), register.preConsensusHistory());
+            ContextCodec.writeRanges(out, register.preConsensusHistory());
         }
     }
 
@@ -130,19 +130,19 @@ final class StrongCodec {
                 throw in.malformed("unsent changes without their stream");
             }
         }
-        return new Register(accepted, promised, requests, lock, changes, readPlainPast(in));
+        return new Register(accepted, promised, requests, lock, changes, readPreConsensusHistory(in));
     }
 
-    private static CausalContext readPlainPast(ByteReader in) {
-        if (in.peek("replaced writes") != StateCodec.PLAIN_PAST_MARKER) {
+    private static CausalContext readPreConsensusHistory(ByteReader in) {
+        if (in.peek("replaced writes") != StateCodec.PRE_CONSENSUS_HISTORY_MARKER) {
             return CausalContext.EMPTY;
         }
         in.u8("the marker of a plain past");
-        CausalContext past = ContextCodec.readRanges(in, ContextCodec.readContext(in));
-        if (past.equals(CausalContext.EMPTY)) {
+        CausalContext history = ContextCodec.readRanges(in, ContextCodec.readContext(in));
+        if (history.equals(CausalContext.EMPTY)) {
             throw in.malformed("an empty plain past");
         }
-        return past;
+        return history;
     }
 
     static ByteWriter writeBallot(ByteWriter out, Ballot ballot) {

@@ -5,8 +5,8 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.message.BulkPiece;
-import dev.gramme.protocol.message.BulkRequest;
+import dev.gramme.protocol.message.FilePiece;
+import dev.gramme.protocol.message.FileRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Encodes the messages by which a node fetches a partition from an owner. {@code PullPartition} and {@code PullKeys}
- * ask for keys, which arrive in a {@code StatesPage}. A {@link BulkRequest} asks for a {@link BulkPiece} of a large
+ * ask for keys, which arrive in a {@code StatesPage}. A {@link FileRequest} asks for a {@link FilePiece} of a large
  * partition in the store's own encoding.
  */
 final class TransferCodec {
@@ -33,7 +33,7 @@ final class TransferCodec {
         return size;
     }
 
-    static int sizeHint(BulkPiece piece) {
+    static int sizeHint(FilePiece piece) {
         return SMALL_BYTES
                 + piece.sizeBytes()
                 + Integer.BYTES * piece.parts().size()
@@ -44,7 +44,7 @@ final class TransferCodec {
         writeProposal(out.varint(m.id()).count(m.partition()), m.proposal());
         FieldCodec.writeKeyOrNone(out, m.after()).flag(m.digestsOnly()).count(m.maxBytes());
         FieldCodec.writeFence(out, format, m.purgedFence());
-        if (format >= Formats.BULK_COPIES) {
+        if (format >= Formats.FILE_TRANSFERS) {
             out.list(m.knownLeaves(), out::int64);
         }
     }
@@ -58,16 +58,16 @@ final class TransferCodec {
                 in.flag("offers"),
                 in.count("bytes", Integer.MAX_VALUE),
                 FieldCodec.readFence(in, format),
-                format >= Formats.BULK_COPIES ? in.list("leaves", Long.BYTES, () -> in.int64("a leaf")) : List.of());
+                format >= Formats.FILE_TRANSFERS ? in.list("leaves", Long.BYTES, () -> in.int64("a leaf")) : List.of());
     }
 
-    static void writeBulkRequest(ByteWriter out, BulkRequest m) {
-        out.varint(m.id()).count(m.partition()).int64(m.ring()).int64(m.copy());
+    static void writeBulkRequest(ByteWriter out, FileRequest m) {
+        out.varint(m.id()).count(m.partition()).int64(m.ring()).int64(m.transferId());
         out.bytes(m.position()).count(m.maxBytes()).varint(m.heldBytes());
     }
 
-    static BulkRequest readBulkRequest(ByteReader in) {
-        return new BulkRequest(
+    static FileRequest readBulkRequest(ByteReader in) {
+        return new FileRequest(
                 FieldCodec.readId(in),
                 FieldCodec.readPartition(in),
                 in.int64("a ring"),
@@ -77,13 +77,13 @@ final class TransferCodec {
                 in.varint("a size"));
     }
 
-    static void writeBulkPiece(ByteWriter out, BulkPiece m) {
-        out.varint(m.id()).u8(m.status().ordinal()).int64(m.copy()).list(m.parts(), out::bytes);
+    static void writeBulkPiece(ByteWriter out, FilePiece m) {
+        out.varint(m.id()).u8(m.status().ordinal()).int64(m.transferId()).list(m.parts(), out::bytes);
         out.bytes(m.next()).fence(m.fence()).fence(m.purgedFence());
     }
 
-    static BulkPiece readBulkPiece(ByteReader in) {
-        return new BulkPiece(
+    static FilePiece readBulkPiece(ByteReader in) {
+        return new FilePiece(
                 FieldCodec.readId(in),
                 FieldCodec.readStatus(in),
                 in.int64("a copy"),

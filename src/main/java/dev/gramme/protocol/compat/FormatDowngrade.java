@@ -56,15 +56,15 @@ public final class FormatDowngrade {
         Message plain = understands < Formats.LOST_PARTITIONS ? withoutLosses(message) : message;
         if (understands < Formats.HEDGED_WRITES && MessageCodec.formatOf(plain) >= Formats.HEDGED_WRITES) {
             plain = convert(
-                    plain, VersionSet::withoutResentWrites, FormatDowngrade::asFirstCopy, UnaryOperator.identity());
+                    plain, VersionSet::withoutResentWrites, FormatDowngrade::asFirstDuplicate, UnaryOperator.identity());
         }
-        if (understands < Formats.PLAIN_PASTS && MessageCodec.formatOf(plain) >= Formats.PLAIN_PASTS) {
-            plain = withoutPlainPasts(plain);
+        if (understands < Formats.PRE_CONSENSUS_HISTORIES && MessageCodec.formatOf(plain) >= Formats.PRE_CONSENSUS_HISTORIES) {
+            plain = withoutPreConsensusHistories(plain);
         }
         return withOlderContents(plain, understands);
     }
 
-    private static Message withoutPlainPasts(Message message) {
+    private static Message withoutPreConsensusHistories(Message message) {
         return switch (message) {
             case Vote m ->
                 new Vote(
@@ -73,9 +73,9 @@ public final class FormatDowngrade {
                         m.isGranted(),
                         m.ballot(),
                         m.unchanged(),
-                        Register.withoutPlainPast(m.state()));
+                        Register.withoutPreConsensusHistory(m.state()));
             case VoteRequest.Accept m ->
-                new VoteRequest.Accept(m.id(), m.key(), m.ring(), Register.withoutPlainPast(m.state()));
+                new VoteRequest.Accept(m.id(), m.key(), m.ring(), Register.withoutPreConsensusHistory(m.state()));
             case ListReply.Keys m -> {
                 // A listed value has a plain past, which the receiver can't decode. Send only the names: the
                 // coordinator then reads the values itself.
@@ -86,13 +86,13 @@ public final class FormatDowngrade {
                         m.page().last());
                 yield new ListReply.Keys(m.id(), m.status(), names, m.fence());
             }
-            default -> convert(message, Register::withoutPlainPast, UnaryOperator.identity(), UnaryOperator.identity());
+            default -> convert(message, Register::withoutPreConsensusHistory, UnaryOperator.identity(), UnaryOperator.identity());
         };
     }
 
-    private static PutCommand asFirstCopy(PutCommand put) {
-        return put.options().copy() == RequestOptions.Copy.FURTHER
-                ? put.withOptions(put.options().withCopy(RequestOptions.Copy.FIRST))
+    private static PutCommand asFirstDuplicate(PutCommand put) {
+        return put.options().duplicate() == RequestOptions.Duplicate.FURTHER
+                ? put.withOptions(put.options().withDuplicate(RequestOptions.Duplicate.FIRST))
                 : put;
     }
 

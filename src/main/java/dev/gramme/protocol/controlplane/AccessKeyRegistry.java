@@ -7,7 +7,7 @@ import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.KeyRestore;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.StoredAccessKeys;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.Now;
@@ -133,11 +133,11 @@ final class AccessKeyRegistry {
     private ClusterCommandOutcome add(
             AccessKeyChange.Add add, Collection<MemberDescriptor> members, Now now, List<ControlEffect> effects) {
         String feature = "access keys with prefixes, certificates or signatures";
-        Optional<Objection> objection = add.grant()
-                .objection()
-                .or(() -> MemberDescriptor.objectionTo(feature, AccessKeyCodec.formatOf(add.grant()), members));
-        if (objection.isPresent()) {
-            return ClusterCommandOutcome.refused(objection.get().reason());
+        Optional<Rejection> rejection = add.grant()
+                .rejection()
+                .or(() -> MemberDescriptor.rejectionOf(feature, AccessKeyCodec.formatOf(add.grant()), members));
+        if (rejection.isPresent()) {
+            return ClusterCommandOutcome.refused(rejection.get().reason());
         }
         if (table.isOpen()) {
             return ClusterCommandOutcome.refused(
@@ -170,10 +170,10 @@ final class AccessKeyRegistry {
             return ClusterCommandOutcome.refused(
                     "this cluster has no keys yet, and can't be secured over the network. On a node's host, run: gramme key init --data DIR");
         }
-        Optional<Objection> objection =
-                MemberDescriptor.objectionTo("the backup's access keys", AccessKeyCodec.formatOf(backup), members);
-        if (objection.isPresent()) {
-            return ClusterCommandOutcome.refused(objection.get().reason());
+        Optional<Rejection> rejection =
+                MemberDescriptor.rejectionOf("the backup's access keys", AccessKeyCodec.formatOf(backup), members);
+        if (rejection.isPresent()) {
+            return ClusterCommandOutcome.refused(rejection.get().reason());
         }
         AccessKeyTable next = KeyRestore.of(table, backup).table();
         // A backup with the most keys allowed may be restored into a new cluster, which has its own first key already.

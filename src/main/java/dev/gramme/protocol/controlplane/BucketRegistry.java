@@ -11,7 +11,7 @@ import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.PropertySlot;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Table;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
@@ -153,29 +153,29 @@ final class BucketRegistry {
         Indexes indexes = asked.indexes().after(changesPolicy ? Indexes.NONE : present.indexes(), time);
         BucketProperties next = merged(present, asked.with(indexes).at(time), set.named());
 
-        Optional<Objection> objection = CatalogueReplica.objection(asked, set.named(), replicas.getAsInt());
-        if (objection.isEmpty()) {
+        Optional<Rejection> rejection = CatalogueReplica.rejection(asked, set.named(), replicas.getAsInt());
+        if (rejection.isEmpty()) {
             boolean isMixed = members.values().stream().anyMatch(OlderCatalogue::isUsedBy);
-            objection = table.objectionToSize(next, isMixed ? OlderCatalogue.MAX_SIZE : CatalogueReplica.Size.MAX);
+            rejection = table.rejectionOfSize(next, isMixed ? OlderCatalogue.MAX_SIZE : CatalogueReplica.Size.MAX);
         }
-        if (objection.isEmpty()) {
+        if (rejection.isEmpty()) {
             // A member that can't decode these properties could not decode the message around them either.
             int format = Math.max(
                     MessageCodec.formatFor(next),
                     MessageCodec.formatOf(new Message.CataloguePage(List.of(next.at(time)))));
-            objection = MemberDescriptor.objectionTo(newestProperty(next), format, members.values());
+            rejection = MemberDescriptor.rejectionOf(newestProperty(next), format, members.values());
         }
-        if (objection.isEmpty() && changesPolicy && present.policy() == ConflictPolicy.STRONG) {
-            objection = Objection.of("the bucket " + asked.bucket() + " is strong, and stays so: use another bucket");
+        if (rejection.isEmpty() && changesPolicy && present.policy() == ConflictPolicy.STRONG) {
+            rejection = Rejection.of("the bucket " + asked.bucket() + " is strong, and stays so: use another bucket");
         }
-        if (objection.isEmpty() && MessageCodec.formatFor(next) > MessageCodec.formatFor(present)) {
-            objection = objectionToUnknown(members, possiblyOlder, next);
+        if (rejection.isEmpty() && MessageCodec.formatFor(next) > MessageCodec.formatFor(present)) {
+            rejection = rejectionOfUnknown(members, possiblyOlder, next);
         }
         if (members.values().stream().allMatch(member -> member.wireFormat() >= Formats.ENDED_STREAMS)) {
             next = keepingEndedStream(present, next);
         }
         return new ControlEffect.BucketSet(
-                set.request(), objection.isEmpty() ? next : asked, Objection.toText(objection));
+                set.request(), rejection.isEmpty() ? next : asked, Rejection.toText(rejection));
     }
 
     /** If the change ends the bucket's stream, records it as an ended stream, which can be read until it expires. */
@@ -283,16 +283,16 @@ final class BucketRegistry {
 
     /**
      * Objects to a feature that needs a newer format if this node knows nothing of the version of some member of the
-     * ring. Such a member may run an older version, and {@link #objectionTo} would then refuse it
+     * ring. Such a member may run an older version, and {@link #rejectionOf} would then refuse it
      * when it comes back.
      */
-    private static Optional<Objection> objectionToUnknown(
+    private static Optional<Rejection> rejectionOfUnknown(
             SortedMap<NodeId, MemberDescriptor> members,
             IntFunction<SortedSet<NodeId>> possiblyOlder,
             BucketProperties asked) {
         for (NodeId id : possiblyOlder.apply(MessageCodec.formatFor(asked))) {
             if (!members.containsKey(id)) {
-                return Objection.of(
+                return Rejection.of(
                         id + " has been down since this node started, and may run a version that does not support "
                                 + newestProperty(asked) + ": start it with the new version first");
             }
@@ -304,17 +304,17 @@ final class BucketRegistry {
      * Returns why a node can't be a member while the buckets are as they are; empty if it can. A version that does not
      * know documents would show its clients their encoding, and let them overwrite what others have changed.
      */
-    Optional<Objection> objectionTo(MemberDescriptor node) {
+    Optional<Rejection> rejectionOf(MemberDescriptor node) {
         if (node.wireFormat() >= MessageCodec.FORMAT) {
             return Optional.empty();
         }
         if (OlderCatalogue.isUsedBy(node) && !older.fits()) {
-            return Objection.of("its version (" + node.program()
+            return Rejection.of("its version (" + node.program()
                     + ") can't hold as many buckets and tables as the cluster has. Upgrade that node");
         }
         for (BucketProperties bucket : table.catalogue().values()) {
             if (node.wireFormat() < MessageCodec.formatFor(bucket)) {
-                return Objection.of("its version (" + node.program() + ") does not support " + newestProperty(bucket)
+                return Rejection.of("its version (" + node.program() + ") does not support " + newestProperty(bucket)
                         + ", which the bucket " + bucket.bucket() + " has. Upgrade that node");
             }
             // The bucket's stored quorums may date from another N, and the node's version would use them unchanged. A
@@ -322,7 +322,7 @@ final class BucketRegistry {
             if (node.wireFormat() < Formats.PLACEMENT
                     && node.progress().settled() == 0
                     && bucket.hasQuorumsOfOtherReplicas(replicas.getAsInt())) {
-                return Objection.of("its version (" + node.program() + ") would use the quorums that the bucket "
+                return Rejection.of("its version (" + node.program() + ") would use the quorums that the bucket "
                         + bucket.bucket() + " had before N was changed. Upgrade that node");
             }
         }

@@ -10,7 +10,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.protocol.controlplane.automatic.LastAttempt;
 import dev.gramme.protocol.controlplane.follow.FollowDecision;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Effects;
@@ -82,17 +82,17 @@ public sealed interface ControlEffect extends Effect {
     record PersistTopology(long sequence, PersistedTopology topology, long incompleteBefore) implements ControlEffect {}
 
     /**
-     * Store the marks for the next start. {@link ControlEvent.MarksSaved} answers.
+     * Store the marks for the next start. {@link ControlEvent.EpochsSaved} answers.
      *
      * @param witness if not null, this member has shown that the disk was rolled back. First take new actors and mark
      *     all partitions incomplete, and store nothing if that fails
      * @param isWiped whether a member remembers an earlier disk, whose loss is therefore certain. Likewise, first mark
      *     all partitions damaged
      */
-    record SaveMarks(SavedMarks marks, @Nullable NodeId witness, boolean isWiped) implements ControlEffect {}
+    record SaveEpochs(SavedDiskEpochs epochs, @Nullable NodeId witness, boolean isWiped) implements ControlEffect {}
 
     /** Stop writing as a provisional actor. Does nothing after a crash, or if lost data has renewed the actor. */
-    record SettleActor(ActorFate fate) implements ControlEffect {}
+    record SettleActor(ActorReuse actorReuse) implements ControlEffect {}
 
     /** Answers {@link ControlEvent.Administer} and {@link ControlEvent.ChangeAccessKeys}. */
     record Administered(long request, ClusterCommandOutcome answer) implements ControlEffect {}

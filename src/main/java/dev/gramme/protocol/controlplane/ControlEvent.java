@@ -95,11 +95,11 @@ public sealed interface ControlEvent extends Event {
     record LogAdvanced() implements ControlEvent {}
 
     /**
-     * Answers {@link ControlEffect.SaveMarks}.
+     * Answers {@link ControlEffect.SaveEpochs}.
      *
      * @param isRebuilding whether it has marked all partitions incomplete
      */
-    record MarksSaved(boolean isRebuilding, boolean isSaved) implements ControlEvent {}
+    record EpochsSaved(boolean isRebuilding, boolean isSaved) implements ControlEvent {}
 
     /** A node with {@code --follow} has read again how many pods its Kubernetes StatefulSet asks for. */
     record PodObserved(PodObservation observation) implements ControlEvent {}

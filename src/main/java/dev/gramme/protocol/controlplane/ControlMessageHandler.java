@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.admin.ClusterJoin;
 import dev.gramme.protocol.controlplane.admin.KeyAgreement;
@@ -20,7 +20,7 @@ import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.IdentityReport;
 import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,7 +82,7 @@ final class ControlMessageHandler implements MembershipEffects {
             RingAgreement ring,
             RingConfirmation ringConfirmation,
             ClusterJoin clusterJoin,
-            MemberDescriptor ownRecord,
+            MemberDescriptor ownDescriptor,
             LongSupplier storedBytes,
             Now now) {
         this.settings = settings;
@@ -94,7 +94,7 @@ final class ControlMessageHandler implements MembershipEffects {
         this.startedNanos = now.nanos();
         this.compatibilityCheck = new CompatibilityCheck(settings.cluster(), settings.partitions());
         this.startupRefusal = new StartupRefusal(settings.bootId(), settings.timings(), now.nanos());
-        this.swim = new Swim(ownRecord, settings.timings(), settings.bootId(), this, now.nanos());
+        this.swim = new Swim(ownDescriptor, settings.timings(), settings.bootId(), this, now.nanos());
         this.clusterId = new ClusterIdAgreement(ring, swim, this, now.nanos());
         this.admission = new MemberAdmission(ring, swim, clusterJoin::isInProgress, clusterId, storedBytes);
         this.keyAgreement = new KeyAgreement(settings.self(), settings.bootId(), mayLackKeys, swim::ping, now.nanos());
@@ -153,7 +153,7 @@ final class ControlMessageHandler implements MembershipEffects {
     KnownCluster cluster() {
         return new KnownCluster(
                 ring.topology(),
-                swim.records(),
+                swim.descriptors(),
                 members(ring.topology()).livenessOfAll(),
                 settings.timings().zoneRoundTripMillis() > 0);
     }
@@ -193,7 +193,7 @@ final class ControlMessageHandler implements MembershipEffects {
             receive(from, sync);
         } else if (message instanceof Message.WithGossip news && !from.equals(settings.self())) {
             Gossip gossip = news.gossip();
-            if (admission.isInDispute(gossip.bootId())) {
+            if (admission.isRejected(gossip.bootId())) {
                 // This node is in dispute with the sender about their data directories, yet the sender gossips to it,
                 // so a third member has introduced the two. The reason may be gone: ignore the gossip, and repeat the
                 // handshake.
@@ -220,14 +220,14 @@ final class ControlMessageHandler implements MembershipEffects {
             if (bootId == settings.bootId()) {
                 discovery.contactReachedSelf();
             } else {
-                refuseDuplicate(from, bootId, recordOf(from, sync.gossip()));
+                refuseDuplicate(from, bootId, descriptorOf(from, sync.gossip()));
             }
             return;
         }
-        MemberDescriptor theirs = recordOf(from, sync.gossip());
-        Optional<Objection> objection = objectionTo(from, sync, theirs);
-        if (objection.isPresent()) {
-            refuse(from, bootId, objection.get().reason());
+        MemberDescriptor theirs = descriptorOf(from, sync.gossip());
+        Optional<Rejection> rejection = rejectionOf(from, sync, theirs);
+        if (rejection.isPresent()) {
+            refuse(from, bootId, rejection.get().reason());
         } else if (theirs == null || theirs.bootId() != bootId) {
             memberWarnings.warnAboutUnknownSender(
                     from, from + " did not send its member record, so its messages are ignored", now.nanos());
@@ -239,16 +239,16 @@ final class ControlMessageHandler implements MembershipEffects {
     /** Returns whether the sync may be merged, and otherwise goes on with the handshake. */
     private boolean admits(MemberDescriptor sender, Message.Sync sync) {
         MemberAdmission.Step step = admission.judge(sender, sync, now.nanos());
-        if (step != MemberAdmission.Step.MERGE && sync.provenance() != null) {
+        if (step != MemberAdmission.Step.MERGE && sync.identityReport() != null) {
             discovery.memberHeard(sender.id());
         }
         if (step == MemberAdmission.Step.ANSWER || step == MemberAdmission.Step.ANSWER_LAST) {
             int replies = step == MemberAdmission.Step.ANSWER ? EXCHANGE_REPLIES : 0;
             Message.Sync answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
-                    .withProvenance(admission.provenanceFor(sender));
+                    .withIdentityReport(admission.identityReportFor(sender));
             // The sender is not admitted, so the transport may not know it, or may know another address or format under
             // its id. In that case the answer goes to the address that the sender has named.
-            boolean isPeer = swim.record(sender.id()) instanceof MemberDescriptor known
+            boolean isPeer = swim.descriptor(sender.id()) instanceof MemberDescriptor known
                     && known.bridge().equals(sender.bridge())
                     && known.wireFormat() == sender.wireFormat();
             effects.add(
@@ -257,8 +257,8 @@ final class ControlMessageHandler implements MembershipEffects {
                             : new ControlEffect.Contact(sender.bridge(), answer));
             // The sender begins a handshake from the address of the member with its id. It is either that member after
             // a restart, or a copy of its machine, which would never get our answer.
-            if (sync.provenance() == null
-                    && swim.record(sender.id()) instanceof MemberDescriptor member
+            if (sync.identityReport() == null
+                    && swim.descriptor(sender.id()) instanceof MemberDescriptor member
                     && member.bridge().equals(sender.bridge())) {
                 swim.checkForCopy(sender);
             }
@@ -267,21 +267,21 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     /** Returns why the sender can't be a member; empty if it can. */
-    private Optional<Objection> objectionTo(NodeId from, Message.Sync sync, @Nullable MemberDescriptor theirs) {
-        Optional<Objection> objection = compatibilityCheck.objection(sync);
-        if (objection.isPresent() || theirs == null) {
-            return objection;
+    private Optional<Rejection> rejectionOf(NodeId from, Message.Sync sync, @Nullable MemberDescriptor theirs) {
+        Optional<Rejection> rejection = compatibilityCheck.rejection(sync);
+        if (rejection.isPresent() || theirs == null) {
+            return rejection;
         }
         boolean isListed = settings.bridges().containsKey(from);
-        return CompatibilityCheck.objection(theirs)
-                .or(() -> CompatibilityCheck.objectionToReplicas(sync.replicas(), theirs, ring.table(), isListed))
-                .or(() -> buckets.objectionTo(theirs));
+        return CompatibilityCheck.rejection(theirs)
+                .or(() -> CompatibilityCheck.rejectionOfReplicas(sync.replicas(), theirs, ring.table(), isListed))
+                .or(() -> buckets.rejectionOf(theirs));
     }
 
-    private static @Nullable MemberDescriptor recordOf(NodeId id, Gossip gossip) {
+    private static @Nullable MemberDescriptor descriptorOf(NodeId id, Gossip gossip) {
         for (Rumour rumour : gossip.rumours()) {
             if (rumour instanceof Rumour.Alive alive && alive.member().equals(id)) {
-                return alive.record();
+                return alive.descriptor();
             }
         }
         return null;
@@ -291,11 +291,11 @@ final class ControlMessageHandler implements MembershipEffects {
         Gossip gossip = sync.gossip();
         swim.handleGossip(from, gossip);
         discovery.memberHeard(from);
-        MemberDescriptor ours = recordOf(settings.self(), gossip);
+        MemberDescriptor ours = descriptorOf(settings.self(), gossip);
         isAccepted |= ours != null && ours.bootId() == settings.bootId();
         Ring before = ring.newestTopology().settled();
         int answers = tables.merge(from, sync, now, effects);
-        if (sync.provenance() instanceof Provenance theirs && !tables.isOfAnotherRing(from, gossip)) {
+        if (sync.identityReport() instanceof IdentityReport theirs && !tables.isOfAnotherRing(from, gossip)) {
             clusterId.heard(from, theirs, before);
         }
         noteRing(from, gossip);
@@ -352,7 +352,7 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     private void warn(NodeId id, String text) {
-        if (swim.records().containsKey(id) || ring.topology().members().contains(id)) {
+        if (swim.descriptors().containsKey(id) || ring.topology().members().contains(id)) {
             memberWarnings.warnAboutMember(id, text, now.nanos());
         } else {
             memberWarnings.warnAboutUnknownSender(id, "node " + id + ": " + text, now.nanos());
@@ -361,9 +361,9 @@ final class ControlMessageHandler implements MembershipEffects {
 
     /** Why this process must stop; empty if it need not. */
     String reasonToStop() {
-        long patienceMillis = settings.timings().unansweredMillis();
+        long timeoutMillis = settings.timings().unansweredMillis();
         long waitedMillis = TimeUnit.NANOSECONDS.toMillis(now.nanos() - startedNanos);
-        if (patienceMillis > 0 && waitedMillis >= patienceMillis && discovery.isUnanswered()) {
+        if (timeoutMillis > 0 && waitedMillis >= timeoutMillis && discovery.isUnanswered()) {
             return settings.unansweredWarning();
         }
         return startupRefusal.reasonToStop(isAccepted, now.nanos());
@@ -379,7 +379,7 @@ final class ControlMessageHandler implements MembershipEffects {
     @Override
     public void send(NodeId to, Message message) {
         Message sent = message instanceof Message.Sync sync
-                ? sync.withProvenance(admission.provenanceFor(swim.record(to)))
+                ? sync.withIdentityReport(admission.identityReportFor(swim.descriptor(to)))
                 : message;
         effects.add(new ControlEffect.Send(to, sent));
     }
@@ -392,12 +392,12 @@ final class ControlMessageHandler implements MembershipEffects {
     @Override
     public void contact(String address, boolean withAllMembers) {
         Message.Sync introduction = tables.introduction(null, withAllMembers, EXCHANGE_REPLIES);
-        effects.add(new ControlEffect.Contact(address, introduction.withProvenance(admission.provenanceFor(address))));
+        effects.add(new ControlEffect.Contact(address, introduction.withIdentityReport(admission.identityReportFor(address))));
     }
 
     @Override
     public void refuseDuplicate(NodeId id, long bootId, @Nullable MemberDescriptor rival) {
-        String memberAddress = swim.record(id) instanceof MemberDescriptor member ? member.bridge() : "";
+        String memberAddress = swim.descriptor(id) instanceof MemberDescriptor member ? member.bridge() : "";
         if (rival == null || rival.bridge().equals(memberAddress)) {
             memberWarnings.warnAboutCopy(id, memberAddress, now.nanos());
         } else {

@@ -26,7 +26,7 @@ import dev.gramme.protocol.controlplane.eviction.Evictor;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.membership.StoredAddresses;
@@ -99,7 +99,7 @@ public final class ControlPlane {
             ControlSettings settings,
             SortedMap<String, BucketProperties> buckets,
             StoredAccessKeys accessKeys,
-            SavedMarks marks,
+            SavedDiskEpochs epochs,
             @Nullable PersistedTopology stored) {
         PersistedTopology persisted = stored != null && settings.isListedHere()
                 ? stored.withBridges(StoredAddresses.consistentWith(settings.bridges(), stored.bridges()))
@@ -120,7 +120,7 @@ public final class ControlPlane {
                 settings.bootId(),
                 ring.topology().settled().memberIds().equals(Set.of(settings.self())));
         this.persistedBridges = persisted == null ? new TreeMap<>() : new TreeMap<>(persisted.bridges());
-        this.rollbackCheck = new RollbackCheck(settings, marks, persisted == null, ring.topology());
+        this.rollbackCheck = new RollbackCheck(settings, epochs, persisted == null, ring.topology());
         this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation, rollbackCheck);
     }
 
@@ -169,9 +169,9 @@ public final class ControlPlane {
                 messages.tick();
             }
             case ControlEvent.LogAdvanced ignored -> rollbackCheck.logAdvanced();
-            case ControlEvent.MarksSaved saved -> rollbackCheck.writeEnded(saved, effects);
-            case ControlEvent.Received(NodeId from, Message.DiskMarks marks) -> {
-                if (rollbackCheck.received(from, marks, messages.swim(), effects)) {
+            case ControlEvent.EpochsSaved saved -> rollbackCheck.writeEnded(saved, effects);
+            case ControlEvent.Received(NodeId from, Message.DiskEpochs epochs) -> {
+                if (rollbackCheck.received(from, epochs, messages.swim(), effects)) {
                     messages.keyAgreement().forget();
                 }
             }
@@ -202,9 +202,9 @@ public final class ControlPlane {
                 }
             }
             case ControlEvent.SetBucket set ->
-                buckets.set(set, messages.swim().records(), publisher::possiblyOlder, now, effects);
+                buckets.set(set, messages.swim().descriptors(), publisher::possiblyOlder, now, effects);
             case ControlEvent.DraftBucket draft ->
-                effects.add(buckets.draft(draft, messages.swim().records(), publisher::possiblyOlder, now));
+                effects.add(buckets.draft(draft, messages.swim().descriptors(), publisher::possiblyOlder, now));
             case ControlEvent.LearnBuckets agreed -> {
                 buckets.merge(new Message.CataloguePage(agreed.buckets()), now, effects);
                 effects.add(new ControlEffect.BucketSet(
@@ -214,7 +214,7 @@ public final class ControlPlane {
             case ControlEvent.CheckIndexes ignored -> buckets.requestIndexChecks(now, effects);
             case ControlEvent.ChangeAccessKeys asked -> {
                 ClusterCommandOutcome outcome = accessKeys.change(
-                        asked.change(), messages.swim().records().values(), now, effects);
+                        asked.change(), messages.swim().descriptors().values(), now, effects);
                 effects.add(new ControlEffect.Administered(asked.request(), outcome));
                 if (asked.change() instanceof AccessKeyChange.Install install && install.areMembersLost()) {
                     messages.keyAgreement().membersLost();
@@ -253,7 +253,7 @@ public final class ControlPlane {
         Swim swim = messages.swim();
         clocks.advance(
                 ring.topology().settled().memberIds(),
-                id -> swim.record(id) instanceof MemberDescriptor known && known.wireFormat() < Formats.CLOCKS,
+                id -> swim.descriptor(id) instanceof MemberDescriptor known && known.wireFormat() < Formats.CLOCKS,
                 id -> swim.isAlive(id) && swim.isReachable(id),
                 machine,
                 messages::send);
@@ -284,14 +284,14 @@ public final class ControlPlane {
         ControlMessageHandler messages = messages(now);
 
         KnownCluster cluster = messages.cluster();
-        RingStatus status = ring.status(cluster.records(), cluster.liveness(), now)
+        RingStatus status = ring.status(cluster.descriptors(), cluster.liveness(), now)
                 .withEviction(evictor.status(cluster, supervisor.storage(now.nanos())));
         return messages.members(status.topology())
                 .snapshot(
                         messages.memberWarnings(),
                         status,
                         ClusterIdentity.text(ring.storedClusterId()),
-                        messages.admission().disputes(),
+                        messages.admission().rejectedPeers(),
                         now.nanos());
     }
 
@@ -337,10 +337,10 @@ public final class ControlPlane {
         if (command instanceof ClusterCommand.Join join) {
             clusterJoin.begin(asked.request(), join, self.storedBytes(), messages.discovery(), now);
         } else {
-            SortedMap<NodeId, MemberDescriptor> records =
-                    new TreeMap<>(messages.swim().records());
+            SortedMap<NodeId, MemberDescriptor> descriptors =
+                    new TreeMap<>(messages.swim().descriptors());
             ClusterCommandOutcome answer =
-                    ring.administer(command, records, liveness(messages), supervisor.storage(now.nanos()));
+                    ring.administer(command, descriptors, liveness(messages), supervisor.storage(now.nanos()));
             if (command instanceof ClusterCommand.Follow && answer.plan() != null) {
                 supervisor.proposed(effects);
             }
@@ -359,7 +359,7 @@ public final class ControlPlane {
                 || command instanceof ClusterCommand.Commit
                 || command instanceof ClusterCommand.Follow;
         ControlMessageHandler messages = messages(now);
-        return plans ? ring.claimRequest(command, new TreeMap<>(messages.swim().records()), liveness(messages)) : null;
+        return plans ? ring.claimRequest(command, new TreeMap<>(messages.swim().descriptors()), liveness(messages)) : null;
     }
 
     /** Hands over the result of a {@link #claimRequest}. */
@@ -389,7 +389,7 @@ public final class ControlPlane {
                 break;
             }
             memberChangesSeenByRing = messages.swim().changes();
-            ring.membersChanged(new TreeMap<>(messages.swim().records()));
+            ring.membersChanged(new TreeMap<>(messages.swim().descriptors()));
         }
         publisher.publishPeers(messages, effects);
         effects.addAll(ring.effects());
@@ -409,9 +409,9 @@ public final class ControlPlane {
      * from a majority. If too few members answer in time, it serves with what it knows.
      */
     private void publishOpenAccess(ControlMessageHandler messages, Now now, List<ControlEffect> effects) {
-        long patienceNanos = TimeUnit.MILLISECONDS.toNanos(settings.timings().joinMillis());
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(settings.timings().joinMillis());
         if (!accessKeys.isPublished()
-                && (messages.tables().areAccessKeysKnown() || now.nanos() - startedNanos >= patienceNanos)) {
+                && (messages.tables().areAccessKeysKnown() || now.nanos() - startedNanos >= timeoutNanos)) {
             accessKeys.publish(effects);
         }
     }
@@ -424,16 +424,16 @@ public final class ControlPlane {
     }
 
     private List<ControlEffect> compareAccessKeys(ControlMessageHandler messages, Now now) {
-        SortedMap<NodeId, MemberDescriptor> records = messages.swim().records();
+        SortedMap<NodeId, MemberDescriptor> descriptors = messages.swim().descriptors();
         Topology topology = ring.topology();
         boolean areKeysSaved = accessKeys.savedHash() == accessKeys.hash();
         return messages.keyAgreement()
                 .advance(
                         new KeyAgreement.Situation(
                                 topology,
-                                records,
+                                descriptors,
                                 messages.swim()::isAlive,
-                                ringConfirmation.isCurrent(topology, records.values()) && rollbackCheck.isPassed(),
+                                ringConfirmation.isCurrent(topology, descriptors.values()) && rollbackCheck.isPassed(),
                                 areKeysSaved),
                         now);
     }

@@ -4,7 +4,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.MemberDescriptor.Standing;
+import dev.gramme.protocol.message.MemberDescriptor.ServingState;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.Objects;
 
@@ -41,7 +41,7 @@ final class LocalMemberDescriptor {
                 settings.bootId(),
                 // The first incarnation is the time of day, so that it is normally above those of earlier runs.
                 Math.max(1, now.wallMillis()),
-                Standing.IDLE,
+                ServingState.IDLE,
                 settings.bridge(),
                 settings.http(),
                 settings.zone(),
@@ -68,21 +68,21 @@ final class LocalMemberDescriptor {
 
     /** @param serves whether this node is in the ring */
     void update(Swim swim, TransitionProgress progress, boolean serves, Now now) {
-        MemberDescriptor published = swim.localRecord();
-        Standing whenReady = serves ? Standing.SERVING : Standing.IDLE;
-        Standing standing = ready ? whenReady : Standing.LEAVING_FOR_RESTART;
-        boolean urgent = standing != published.standing()
+        MemberDescriptor published = swim.localDescriptor();
+        ServingState whenReady = serves ? ServingState.SERVING : ServingState.IDLE;
+        ServingState servingState = ready ? whenReady : ServingState.LEAVING_FOR_RESTART;
+        boolean urgent = servingState != published.servingState()
                 || writable != published.writable()
                 || isNewStep(progress, published.progress());
         boolean due = now.nanos() - updatedNanos >= MIN_INTERVAL_NANOS;
         if (urgent || (due && (!progress.equals(published.progress()) || isSignificant(published.storedBytes())))) {
             updatedNanos = now.nanos();
-            swim.updateLocalRecord(
+            swim.updateLocalDescriptor(
                     new MemberDescriptor(
                             published.id(),
                             published.bootId(),
                             published.incarnation(),
-                            standing,
+                            servingState,
                             published.bridge(),
                             published.http(),
                             published.zone(),

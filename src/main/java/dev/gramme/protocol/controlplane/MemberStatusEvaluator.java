@@ -7,14 +7,14 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
-import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.membership.Discovery;
 import dev.gramme.protocol.membership.MemberStatus;
 import dev.gramme.protocol.membership.MemberWarnings;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.MemberDescriptor.Standing;
+import dev.gramme.protocol.message.MemberDescriptor.ServingState;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +62,7 @@ public final class MemberStatusEvaluator {
         SortedSet<NodeId> serving = topology.requiredMembers();
         for (NodeId id : topology.members()) {
             livenessForRouting.put(
-                    id, serving.contains(id) && standing(id) == Standing.SERVING ? liveness(id) : Liveness.DOWN);
+                    id, serving.contains(id) && servingState(id) == ServingState.SERVING ? liveness(id) : Liveness.DOWN);
         }
         livenessForRouting.put(settings.self(), liveness(settings.self()));
         return livenessForRouting;
@@ -70,36 +70,36 @@ public final class MemberStatusEvaluator {
 
     /** Known nodes that are in neither the settled nor the proposed ring: not yet, or no longer. */
     public SortedSet<NodeId> nonMembers() {
-        SortedSet<NodeId> nonMembers = new TreeSet<>(swim.records().keySet());
+        SortedSet<NodeId> nonMembers = new TreeSet<>(swim.descriptors().keySet());
         nonMembers.removeAll(topology.members());
         return nonMembers;
     }
 
     private SortedSet<NodeId> allNodes() {
         SortedSet<NodeId> allNodes = new TreeSet<>(topology.membersAndEvicted());
-        allNodes.addAll(swim.records().keySet());
+        allNodes.addAll(swim.descriptors().keySet());
         return allNodes;
     }
 
-    private Standing standing(NodeId id) {
-        MemberDescriptor record = swim.record(id);
-        return record == null ? Standing.IDLE : record.standing();
+    private ServingState servingState(NodeId id) {
+        MemberDescriptor descriptor = swim.descriptor(id);
+        return descriptor == null ? ServingState.IDLE : descriptor.servingState();
     }
 
     private Liveness liveness(NodeId id) {
-        MemberDescriptor record = swim.record(id);
+        MemberDescriptor descriptor = swim.descriptor(id);
         if (id.equals(settings.self())) {
-            return new Liveness(Liveness.State.UP, swim.localRecord().writable());
+            return new Liveness(Liveness.State.UP, swim.localDescriptor().writable());
         }
-        if (record == null || !swim.isAlive(id)) {
+        if (descriptor == null || !swim.isAlive(id)) {
             return Liveness.DOWN;
         }
         boolean isDoubtful = swim.status(id) == MemberStatus.SUSPECT || !swim.isReachable(id);
-        return new Liveness(isDoubtful ? Liveness.State.SUSPECT : Liveness.State.UP, record.writable());
+        return new Liveness(isDoubtful ? Liveness.State.SUSPECT : Liveness.State.UP, descriptor.writable());
     }
 
     public ClusterSnapshot snapshot(
-            MemberWarnings memberWarnings, RingStatus ring, String clusterId, Disputes disputes, long nowNanos) {
+            MemberWarnings memberWarnings, RingStatus ring, String clusterId, RejectedPeers rejectedPeers, long nowNanos) {
         SortedMap<NodeId, String> addresses = discovery.addresses();
         addresses.put(settings.self(), settings.bridge());
         List<MemberState> states = new ArrayList<>();
@@ -114,31 +114,31 @@ public final class MemberStatusEvaluator {
         if (discovery.isUnanswered()) {
             lines.add(settings.unansweredWarning());
         }
-        return new ClusterSnapshot(states, lines, ring, clusterId, disputes);
+        return new ClusterSnapshot(states, lines, ring, clusterId, rejectedPeers);
     }
 
     /** Describes a node for operators. It has no descriptor if this process has not heard of it yet. */
     private MemberState state(NodeId id, String bridge, String problem) {
-        MemberDescriptor record = swim.record(id);
+        MemberDescriptor descriptor = swim.descriptor(id);
         long lastHeardMillis = lastHeardMillis(id);
         return new MemberState(
                 id,
-                record == null || topology.members().contains(id)
+                descriptor == null || topology.members().contains(id)
                         ? ringMember(id).zone()
-                        : record.zone(),
-                weight(id, record),
+                        : descriptor.zone(),
+                weight(id, descriptor),
                 bridge,
-                record == null ? "" : record.http(),
+                descriptor == null ? "" : descriptor.http(),
                 liveness(id).state(),
-                record != null && record.standing() == Standing.SERVING,
-                record == null || record.writable(),
+                descriptor != null && descriptor.servingState() == ServingState.SERVING,
+                descriptor == null || descriptor.writable(),
                 lastHeardMillis,
                 topology.settled().ownedPartitions(id),
                 problem,
-                standing(id),
-                record == null ? "" : record.program(),
-                record == null ? 0 : record.storedBytes(),
-                record == null ? TransitionProgress.NONE : record.progress(),
+                servingState(id),
+                descriptor == null ? "" : descriptor.program(),
+                descriptor == null ? 0 : descriptor.storedBytes(),
+                descriptor == null ? TransitionProgress.NONE : descriptor.progress(),
                 topology.latest().ownedPartitions(id),
                 swim.roundTripNanos(id));
     }
@@ -153,10 +153,10 @@ public final class MemberStatusEvaluator {
     }
 
     /** The weight by which the node is given partitions: the ring's if it is in the ring, otherwise its own setting. */
-    private int weight(NodeId id, @Nullable MemberDescriptor record) {
-        return record == null || topology.members().contains(id)
+    private int weight(NodeId id, @Nullable MemberDescriptor descriptor) {
+        return descriptor == null || topology.members().contains(id)
                 ? ringMember(id).weight()
-                : record.weight();
+                : descriptor.weight();
     }
 
     private RingMember ringMember(NodeId id) {

@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.compat.OlderCatalogue;
 import dev.gramme.protocol.controlplane.admin.ClusterJoin;
@@ -126,7 +126,7 @@ final class MetadataSync {
     private boolean hasOlderMembers() {
         if (olderMembersCheckedAt != swim.changes()) {
             olderMembersCheckedAt = swim.changes();
-            hasOlderMembers = swim.records().values().stream().anyMatch(OlderCatalogue::isUsedBy);
+            hasOlderMembers = swim.descriptors().values().stream().anyMatch(OlderCatalogue::isUsedBy);
         }
         return hasOlderMembers;
     }
@@ -137,9 +137,9 @@ final class MetadataSync {
     }
 
     void forgetRemovedMembers() {
-        lastExchangeNanos.keySet().retainAll(swim.records().keySet());
-        conflicts.keySet().retainAll(swim.records().keySet());
-        accessKeysFrom.retainAll(swim.records().keySet());
+        lastExchangeNanos.keySet().retainAll(swim.descriptors().keySet());
+        conflicts.keySet().retainAll(swim.descriptors().keySet());
+        accessKeysFrom.retainAll(swim.descriptors().keySet());
     }
 
     /**
@@ -199,9 +199,9 @@ final class MetadataSync {
      * has our ring.
      */
     private boolean isBehind(NodeId member) {
-        MemberDescriptor record = swim.record(member);
-        return record == null
-                || record.progress().settled() < ring.topology().settled().version();
+        MemberDescriptor descriptor = swim.descriptor(member);
+        return descriptor == null
+                || descriptor.progress().settled() < ring.topology().settled().version();
     }
 
     /** @return whether the member's buckets and keys equal ours */
@@ -261,15 +261,15 @@ final class MetadataSync {
     }
 
     private void mergeRing(NodeId from, Message.Sync sync, RingSnapshot theirs, Now now) {
-        ring.membersChanged(new TreeMap<>(swim.records()));
-        Optional<Objection> objection = ring.merge(theirs, sync.lineage(), from);
-        if (objection.isEmpty()) {
+        ring.membersChanged(new TreeMap<>(swim.descriptors()));
+        Optional<Rejection> rejection = ring.merge(theirs, sync.lineage(), from);
+        if (rejection.isEmpty()) {
             conflicts.remove(from);
             ring.memberAnswered();
         } else {
             conflicts.put(
-                    from, new Conflict(sync.gossip().ringHash(), objection.get().reason()));
-            memberWarnings.warnAboutMember(from, objection.get().reason(), now.nanos());
+                    from, new Conflict(sync.gossip().ringHash(), rejection.get().reason()));
+            memberWarnings.warnAboutMember(from, rejection.get().reason(), now.nanos());
         }
     }
 
@@ -340,8 +340,8 @@ final class MetadataSync {
     }
 
     private boolean isOlder(NodeId member) {
-        MemberDescriptor record = swim.record(member);
-        return record != null && OlderCatalogue.isUsedBy(record);
+        MemberDescriptor descriptor = swim.descriptor(member);
+        return descriptor != null && OlderCatalogue.isUsedBy(descriptor);
     }
 
     /**
@@ -378,7 +378,7 @@ final class MetadataSync {
      * its ring.
      */
     private long lineageFor(@Nullable NodeId to) {
-        boolean isKnown = to != null && swim.records().containsKey(to);
+        boolean isKnown = to != null && swim.descriptors().containsKey(to);
         return isKnown && !clusterJoin.isInProgress() ? ring.lineage() : 0;
     }
 

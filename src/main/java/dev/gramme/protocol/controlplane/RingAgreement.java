@@ -8,7 +8,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
@@ -19,7 +19,7 @@ import dev.gramme.protocol.controlplane.admin.KnownStorage;
 import dev.gramme.protocol.controlplane.admin.RingOperations;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.RingAdoption;
-import dev.gramme.protocol.controlplane.transition.RingAdoption.Verdict;
+import dev.gramme.protocol.controlplane.transition.RingAdoption.Decision;
 import dev.gramme.protocol.controlplane.transition.RingBootstrap;
 import dev.gramme.protocol.controlplane.transition.RingGossip;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
@@ -71,9 +71,9 @@ public final class RingAgreement {
     private final RingAdoption adoption;
     private final RingOperations operations;
 
-    private final boolean isFirstRun;
+    private final boolean isFirstBoot;
     private ClusterIdentity identity;
-    private SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
+    private SortedMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
     /** The addresses of the other members, which are stored with the ring so that a restarted node finds them. */
     private SortedMap<NodeId, String> bridges;
 
@@ -100,7 +100,7 @@ public final class RingAgreement {
             Supplier<Catalogue> buckets,
             TransitionRules rules) {
         this.settings = settings;
-        this.isFirstRun = persisted == null;
+        this.isFirstBoot = persisted == null;
         Ring noRing = Ring.empty(settings.partitions(), settings.replicas());
         this.transition = new RingTransition(settings.self(), settings.loops(), noRing, rules);
         this.bridges = persisted == null ? settings.bridges() : persisted.bridges();
@@ -109,11 +109,11 @@ public final class RingAgreement {
                 : new StagedChanges(
                         persisted.table().settled().version(), persisted.table().staged());
         if (persisted != null) {
-            Optional<Objection> objection =
-                    RingGossip.shapeObjection(persisted.table().settled(), noRing);
-            if (objection.isPresent()) {
+            Optional<Rejection> rejection =
+                    RingGossip.shapeRejection(persisted.table().settled(), noRing);
+            if (rejection.isPresent()) {
                 throw new IllegalArgumentException("the ring on this node's disk "
-                        + objection.get().reason() + ": start it with its previous settings");
+                        + rejection.get().reason() + ": start it with its previous settings");
             }
             transition.resume(persisted);
         }
@@ -188,7 +188,7 @@ public final class RingAgreement {
 
     /** Another member has answered, and sent nothing newer than a first ring. */
     public void memberAnswered() {
-        adoptFirst(ringBootstrap.memberAnswered(records));
+        adoptFirst(ringBootstrap.memberAnswered(descriptors));
     }
 
     /** Does nothing if this node has a ring already. */
@@ -219,8 +219,8 @@ public final class RingAgreement {
     }
 
     /** Whether this process started without a ring on its disk. */
-    public boolean isFirstRun() {
-        return isFirstRun;
+    public boolean isFirstBoot() {
+        return isFirstBoot;
     }
 
     /** The cluster id on the disk; 0 if there is none. */
@@ -239,24 +239,24 @@ public final class RingAgreement {
      * @param theirLineage 0 if it is not known
      * @return why it can't be merged, for operators; empty if it was
      */
-    public Optional<Objection> merge(RingSnapshot other, long theirLineage, NodeId from) {
+    public Optional<Rejection> merge(RingSnapshot other, long theirLineage, NodeId from) {
         Ring theirs = other.settled();
         Proposal proposal = other.proposal();
-        switch (adoption.judge(other, theirLineage, from, records)) {
-            case Verdict.Ignore ignore -> {
+        switch (adoption.judge(other, theirLineage, from, descriptors)) {
+            case Decision.Ignore ignore -> {
                 return Optional.empty();
             }
-            case Verdict.Refuse refuse -> {
-                return Objection.of(refuse.reason());
+            case Decision.Refuse refuse -> {
+                return Rejection.of(refuse.reason());
             }
-            case Verdict.AdoptWithoutMemory adopt -> adoptWithoutMemory(theirs, proposal, adopt.isForgotten());
-            case Verdict.AdoptLater adopt -> {
+            case Decision.AdoptWithoutMemory adopt -> adoptWithoutMemory(theirs, proposal, adopt.isForgotten());
+            case Decision.AdoptLater adopt -> {
                 settle(theirs);
                 if (adopt.isLeftOut()) {
                     markAllIncomplete();
                 }
             }
-            case Verdict.KeepOwn keep -> {}
+            case Decision.KeepOwn keep -> {}
         }
         if (theirs.version() == transition.settled().version()) {
             staged.merge(other.staged());
@@ -345,7 +345,7 @@ public final class RingAgreement {
      */
     private void offer(Proposal proposal) {
         Proposal before = transition.proposal();
-        if (transition.offer(proposal, progressOf(records))) {
+        if (transition.offer(proposal, progressOf(descriptors))) {
             rival = null;
             if (before == null || !before.id().isSameChange(proposal.id())) {
                 operations.transitionChanged();
@@ -371,7 +371,7 @@ public final class RingAgreement {
             offer(waiting);
         }
         Topology before = transition.topology();
-        transition.advance(progressOf(records));
+        transition.advance(progressOf(descriptors));
         if (!transition.settled().equals(before.settled())) {
             ringSettled(before);
         }
@@ -380,20 +380,20 @@ public final class RingAgreement {
 
     private SortedMap<NodeId, TransitionProgress> progressOf(SortedMap<NodeId, MemberDescriptor> known) {
         SortedMap<NodeId, TransitionProgress> progress = new TreeMap<>();
-        known.forEach((id, record) -> progress.put(id, record.progress()));
+        known.forEach((id, descriptor) -> progress.put(id, descriptor.progress()));
         progress.put(settings.self(), ownProgress());
         return progress;
     }
 
     /** Must be called whenever a member's descriptor changes; this node's own is among them. */
     public void membersChanged(SortedMap<NodeId, MemberDescriptor> known) {
-        records = Collections.unmodifiableSortedMap(new TreeMap<>(known));
-        adoption.membersChanged(records);
-        if (known.values().stream().anyMatch(record -> record.wireFormat() < Formats.CLUSTER_IDS)) {
+        descriptors = Collections.unmodifiableSortedMap(new TreeMap<>(known));
+        adoption.membersChanged(descriptors);
+        if (known.values().stream().anyMatch(descriptor -> descriptor.wireFormat() < Formats.CLUSTER_IDS)) {
             identity = identity.predatingIds();
         }
-        adoptFirst(ringBootstrap.membersChanged(records));
-        bridges = RingGossip.bridges(transition.topology().membersAndEvicted(), settings.self(), records, bridges);
+        adoptFirst(ringBootstrap.membersChanged(descriptors));
+        bridges = RingGossip.bridges(transition.topology().membersAndEvicted(), settings.self(), descriptors, bridges);
         advance();
     }
 

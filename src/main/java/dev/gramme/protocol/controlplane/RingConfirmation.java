@@ -24,7 +24,7 @@ import java.util.TreeSet;
  */
 final class RingConfirmation {
     /** The wait after a start before members are asked. In a small cluster, all have sent a message by then anyway. */
-    private static final long PATIENCE_NANOS = 200_000_000L;
+    private static final long TIMEOUT_NANOS = 200_000_000L;
 
     private static final long INTERVAL_NANOS = 1_000_000_000L;
     private static final int ASKED_AT_ONCE = 64;
@@ -48,30 +48,30 @@ final class RingConfirmation {
         sameRing.add(node);
     }
 
-    /** @param records what the members say of themselves */
-    boolean isCurrent(Topology topology, Collection<MemberDescriptor> records) {
-        return !isOutdated(topology, records) && isConfirmed(topology.settled().memberIds());
+    /** @param descriptors what the members say of themselves */
+    boolean isCurrent(Topology topology, Collection<MemberDescriptor> descriptors) {
+        return !isOutdated(topology, descriptors) && isConfirmed(topology.settled().memberIds());
     }
 
     /**
      * Whether a majority of the members in this node's site has confirmed the ring. If a whole site was removed by
      * force, its members can still confirm each other, because they can't tell that from a cut link.
      */
-    boolean isCurrentInSite(Topology topology, Collection<MemberDescriptor> records, Sites sites) {
+    boolean isCurrentInSite(Topology topology, Collection<MemberDescriptor> descriptors, Sites sites) {
         if (sites.areApart() && !siteHeard) {
             List<NodeId> near = sites.near(List.copyOf(topology.settled().memberIds()));
             siteHeard = 2 * silent(near).size() < near.size();
         }
-        return siteHeard && !isOutdated(topology, records);
+        return siteHeard && !isOutdated(topology, descriptors);
     }
 
     /** Whether another member has completed the change to a later ring than the one by which this node reads. */
-    private boolean isOutdated(Topology topology, Collection<MemberDescriptor> records) {
+    private boolean isOutdated(Topology topology, Collection<MemberDescriptor> descriptors) {
         long readVersion = topology.readRing().version();
-        return records.stream()
-                .anyMatch(record -> record.progress().settled() > readVersion
-                        && !record.id().equals(self)
-                        && topology.members().contains(record.id()));
+        return descriptors.stream()
+                .anyMatch(descriptor -> descriptor.progress().settled() > readVersion
+                        && !descriptor.id().equals(self)
+                        && topology.members().contains(descriptor.id()));
     }
 
     private boolean isConfirmed(Collection<NodeId> members) {
@@ -95,7 +95,7 @@ final class RingConfirmation {
     List<NodeId> membersToAsk(Collection<NodeId> members, long nowNanos) {
         if (!started) {
             started = true;
-            nextQuestionNanos = nowNanos + PATIENCE_NANOS;
+            nextQuestionNanos = nowNanos + TIMEOUT_NANOS;
         }
         if (isConfirmed(members) || nowNanos < nextQuestionNanos) {
             return List.of();

@@ -44,7 +44,7 @@ final class SizeFollowing implements SizeFollower.Out {
             isSearching = !hasRing();
             messages.discovery().setJoining(isSearching, now.nanos());
         }
-        if (observation.isTerminating() && messages.admission().disputes().isShutOut()) {
+        if (observation.isTerminating() && messages.admission().rejectedPeers().isShutOut()) {
             // This pod has received SIGTERM, and the members refuse its data directory. They will neither take its data
             // nor give it a turn to restart, so waiting is useless: stop at once.
             return List.of(new ControlEffect.Followed(FollowDecision.STOP));

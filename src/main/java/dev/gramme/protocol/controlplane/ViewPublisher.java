@@ -7,12 +7,12 @@ import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.MemberDescriptor.Standing;
+import dev.gramme.protocol.message.MemberDescriptor.ServingState;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -47,7 +47,7 @@ final class ViewPublisher {
 
     private long lastViewChange = -1;
 
-    private Disputes lastDisputes = Disputes.NONE;
+    private RejectedPeers lastRejectedPeers = RejectedPeers.NONE;
 
     ViewPublisher(
             ControlSettings settings,
@@ -100,7 +100,7 @@ final class ViewPublisher {
         }
         lastPeersChange = messages.swim().changes();
         SortedMap<NodeId, Integer> formats = new TreeMap<>();
-        messages.swim().records().forEach((id, record) -> formats.put(id, record.wireFormat()));
+        messages.swim().descriptors().forEach((id, descriptor) -> formats.put(id, descriptor.wireFormat()));
         formats.remove(settings.self());
         ControlEffect.PublishPeers now =
                 new ControlEffect.PublishPeers(messages.discovery().addresses(), formats);
@@ -116,7 +116,7 @@ final class ViewPublisher {
             ClusterTime time,
             ControlMessageHandler messages,
             List<ControlEffect> effects) {
-        SortedMap<NodeId, MemberDescriptor> records = messages.swim().records();
+        SortedMap<NodeId, MemberDescriptor> descriptors = messages.swim().descriptors();
         MemberStatusEvaluator members = messages.members(topology);
         LivenessInputs inputs = new LivenessInputs(
                 topology, messages.swim().changes(), messages.swim().unreachable());
@@ -129,13 +129,13 @@ final class ViewPublisher {
         // A node that was down may have missed bucket properties, so it waits for them before its ring first counts as
         // current. A ring that is current already stays so.
         boolean knowsBuckets = view.isCurrent() || !messages.isFetchingBuckets();
-        boolean current = ringConfirmation.isCurrent(topology, records.values())
+        boolean current = ringConfirmation.isCurrent(topology, descriptors.values())
                 && rollbackCheck.isPassed()
                 && knowsTime
                 && knowsBuckets;
         boolean isSameTopology = topology.equals(view.topology());
         sites = isSameTopology ? sites : sitesOf(topology);
-        sites = sites.confirmed(ringConfirmation.isCurrentInSite(topology, records.values(), sites)
+        sites = sites.confirmed(ringConfirmation.isCurrentInSite(topology, descriptors.values(), sites)
                 && rollbackCheck.isPassedInSite(sites));
         boolean seemsSame = Objects.equals(liveness, view.liveness())
                 && isSameTopology
@@ -144,14 +144,14 @@ final class ViewPublisher {
                 && hasClusterId == view.hasClusterId()
                 && sites.isConfirmed() == view.sites().isConfirmed();
         // The rest of the view follows from the topology, the members' descriptors and the disputes.
-        Disputes disputes = messages.admission().disputes();
-        if (seemsSame && disputes.equals(lastDisputes) && messages.swim().changes() == lastViewChange) {
+        RejectedPeers rejectedPeers = messages.admission().rejectedPeers();
+        if (seemsSame && rejectedPeers.equals(lastRejectedPeers) && messages.swim().changes() == lastViewChange) {
             return;
         }
         lastViewChange = messages.swim().changes();
-        lastDisputes = disputes;
+        lastRejectedPeers = rejectedPeers;
         SortedSet<NodeId> outsiders = members.nonMembers();
-        SortedMap<NodeId, Integer> olderFormats = olderFormats(records);
+        SortedMap<NodeId, Integer> olderFormats = olderFormats(descriptors);
         SortedMap<NodeId, Long> bootIds = bootIds(messages);
         if (messages.admission().hasClusterId()) {
             addRemembered(topology, olderFormats, bootIds);
@@ -162,7 +162,7 @@ final class ViewPublisher {
                 && bootIds.equals(view.bootIds())) {
             return;
         }
-        liveness.forEach((id, verdict) -> countLivenessChange(id, verdict, records.get(id), effects));
+        liveness.forEach((id, detected) -> countLivenessChange(id, detected, descriptors.get(id), effects));
         view = new ClusterView(
                 topology,
                 liveness,
@@ -176,11 +176,11 @@ final class ViewPublisher {
         effects.add(new ControlEffect.PublishView(view));
     }
 
-    private SortedMap<NodeId, Integer> olderFormats(SortedMap<NodeId, MemberDescriptor> records) {
+    private SortedMap<NodeId, Integer> olderFormats(SortedMap<NodeId, MemberDescriptor> descriptors) {
         SortedMap<NodeId, Integer> olderFormats = new TreeMap<>();
-        records.forEach((id, record) -> {
-            if (record.wireFormat() < MessageCodec.FORMAT && !id.equals(settings.self())) {
-                olderFormats.put(id, record.wireFormat());
+        descriptors.forEach((id, descriptor) -> {
+            if (descriptor.wireFormat() < MessageCodec.FORMAT && !id.equals(settings.self())) {
+                olderFormats.put(id, descriptor.wireFormat());
             }
         });
         return olderFormats;
@@ -208,12 +208,12 @@ final class ViewPublisher {
     private SortedMap<NodeId, Long> bootIds(ControlMessageHandler messages) {
         SortedMap<NodeId, Long> bootIds = new TreeMap<>();
         Swim swim = messages.swim();
-        swim.records().forEach((id, record) -> {
+        swim.descriptors().forEach((id, descriptor) -> {
             // A node that gossip names may have been down since this process started. A message under its id may then
             // come from another cluster's node with the same name, so it gets no boot id, and its messages are held
             // back.
             boolean hasBeenUp = view.bootId(id) != 0 || swim.isAlive(id) || swim.silenceNanos(id) >= 0;
-            bootIds.put(id, hasBeenUp && !messages.admission().isInDispute(record.bootId()) ? record.bootId() : 0);
+            bootIds.put(id, hasBeenUp && !messages.admission().isRejected(descriptor.bootId()) ? descriptor.bootId() : 0);
         });
         bootIds.put(settings.self(), settings.bootId());
         return bootIds;
@@ -221,14 +221,14 @@ final class ViewPublisher {
 
     /** Counts members that come up or go down. A member that announced its own restart is not counted as down. */
     private void countLivenessChange(
-            NodeId id, Liveness verdict, @Nullable MemberDescriptor record, List<ControlEffect> effects) {
+            NodeId id, Liveness detected, @Nullable MemberDescriptor descriptor, List<ControlEffect> effects) {
         Liveness before = view.liveness().getOrDefault(id, Liveness.DOWN);
-        if (verdict.isReadable() && !before.isReadable()) {
+        if (detected.isReadable() && !before.isReadable()) {
             effects.add(new ControlEffect.Observed(MetricEvent.MEMBER_UP, 1));
-        } else if (!verdict.isReadable()
+        } else if (!detected.isReadable()
                 && before.isReadable()
-                && record != null
-                && record.standing() == Standing.SERVING) {
+                && descriptor != null
+                && descriptor.servingState() == ServingState.SERVING) {
             effects.add(new ControlEffect.Observed(MetricEvent.MEMBER_DOWN, 1));
         }
     }

@@ -12,7 +12,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -99,14 +99,14 @@ public final class Admission {
 
     /** Why no node can coordinate the put now; null if one may. */
     public static PutOutcome.@Nullable Failed refusal(CoordinatorRequest request, ClusterState cluster) {
-        Optional<Objection> objection = request.action() instanceof Action action && Change.appends(action)
-                ? objectionToLists(cluster)
+        Optional<Rejection> rejection = request.action() instanceof Action action && Change.appends(action)
+                ? rejectionOfLists(cluster)
                 : Optional.empty();
-        if (request.quorum() == Quorum.LOCAL && objection.isEmpty()) {
-            objection = cluster.view().objectionTo("quorum=local", Formats.SITES);
+        if (request.quorum() == Quorum.LOCAL && rejection.isEmpty()) {
+            rejection = cluster.view().rejectionOf("quorum=local", Formats.SITES);
         }
-        if (objection.isPresent()) {
-            return failed(Failure.UNAVAILABLE, objection.get().reason());
+        if (rejection.isPresent()) {
+            return failed(Failure.UNAVAILABLE, rejection.get().reason());
         }
         if (emptiesLiveTable(request, cluster)) {
             return failed(Failure.UNAVAILABLE, "an owner has not heard yet that the table was deleted: try again");
@@ -136,8 +136,8 @@ public final class Admission {
      * such documents. A member that this node has not heard of does not count, so that a node takes appends when it
      * starts alone. If that member turns out to run an older version, it is not sent these documents.
      */
-    public static Optional<Objection> objectionToLists(ClusterState cluster) {
-        return cluster.view().objectionTo("append", Formats.LISTS);
+    public static Optional<Rejection> rejectionOfLists(ClusterState cluster) {
+        return cluster.view().rejectionOf("append", Formats.LISTS);
     }
 
     /** Why this node can't coordinate the put; null if it can. */

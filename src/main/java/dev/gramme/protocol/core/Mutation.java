@@ -100,8 +100,8 @@ public sealed interface Mutation {
      * as durable, whatever durability clients chose. That is so for promises, purges and Paxos votes on strong keys
      * (states with a register), because other nodes rely on them permanently.
      */
-    static boolean mustBeForced(List<Mutation> record) {
-        for (Mutation mutation : record) {
+    static boolean mustBeFsynced(List<Mutation> logEntry) {
+        for (Mutation mutation : logEntry) {
             if (mutation instanceof PromiseFence
                     || mutation instanceof Purge
                     || (mutation instanceof SetState set && set.state().register() != null)) {

@@ -21,12 +21,12 @@ import java.util.TreeMap;
 
 /**
  * Decides when a data loop gives up a file that its disk can't read. The error must have lasted for
- * {@link #PATIENCE_MILLIS}, and every other owner must then vouch for its own copy, all in the same round of questions.
+ * {@link #TOTAL_TIMEOUT_MILLIS}, and every other owner must then vouch for its own copy, all in the same round of questions.
  * A majority would not do: any one of them may hold the only other copy of an acknowledged write.
  */
 public final class BadSectorRepair {
     /** Most errors of network storage pass within this time, and then cost no rebuild. */
-    public static final long PATIENCE_MILLIS = 10_000;
+    public static final long TOTAL_TIMEOUT_MILLIS = 10_000;
 
     private static final long POLL_MILLIS = 500;
     private static final long TIMEOUT_MILLIS = 2_000;
@@ -84,7 +84,7 @@ public final class BadSectorRepair {
 
         Inquiry(int partition, long nowNanos) {
             this.partition = partition;
-            backoff.pause(PATIENCE_MILLIS, nowNanos);
+            backoff.pause(TOTAL_TIMEOUT_MILLIS, nowNanos);
         }
 
         void askIfDue(EventContext event) {

@@ -24,8 +24,8 @@ public record OlderVersion(int partition, boolean isTruncated, boolean hasPurged
      * @param firstReplicas the N that counts without a saved ring
      */
     public boolean isUsable(NodeId self, @Nullable RingSnapshot saved, int firstReplicas) {
-        boolean isOnlyCopy = saved == null ? firstReplicas == 1 : isOnlyOwner(self, saved);
-        return isTruncated && (!hasPurged || isOnlyCopy);
+        boolean isOnlyReplica = saved == null ? firstReplicas == 1 : isOnlyOwner(self, saved);
+        return isTruncated && (!hasPurged || isOnlyReplica);
     }
 
     /** The owner in a proposed ring with N = 1 does not count, because it can get the data only from this node. */

@@ -4,7 +4,7 @@
  * <p><b>Read errors.</b> An I/O error says nothing about the bytes on the disk. Shared storage may fail on all nodes at
  * once and recover a moment later, whereas a bad sector never recovers, and one node can't tell the two apart. So the
  * store keeps the file and retries. {@link BadSectorRepair} sets it aside only when each other owner, as a
- * {@link CopyWitness}, has read its own complete copy. The partition is then rebuilt as after any loss.
+ * {@link ReplicaWitness}, has read its own complete copy. The partition is then rebuilt as after any loss.
  *
  * <p>For example, n1 can't read its file of partition 7. Ten seconds later the error is still there, so n1 asks the
  * other owners. Both n2 and n3 read all of their replicas and say yes, and n1 sets its file aside. Had n2 failed to

@@ -8,10 +8,10 @@ import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pending.PendingRequests;
-import dev.gramme.protocol.damage.CopyWitness;
+import dev.gramme.protocol.damage.ReplicaWitness;
 import dev.gramme.protocol.index.IndexCheckTrigger;
 import dev.gramme.protocol.index.IndexUpkeep;
-import dev.gramme.protocol.message.BulkRequest;
+import dev.gramme.protocol.message.FileRequest;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.IntactRequest;
 import dev.gramme.protocol.message.ListReply;
@@ -51,7 +51,7 @@ final class DataMessageHandler {
     private final Coordinator coordinator;
     private final PartitionHandoffs handoffs;
     private final Exchanges exchanges;
-    private final CopyWitness witness;
+    private final ReplicaWitness witness;
     private final AbsenceCheck absenceCheck;
     private final TombstonePurge purge;
     private final IndexUpkeep indexes;
@@ -68,7 +68,7 @@ final class DataMessageHandler {
             Coordinator coordinator,
             PartitionHandoffs handoffs,
             Exchanges exchanges,
-            CopyWitness witness,
+            ReplicaWitness witness,
             AbsenceCheck absenceCheck,
             TombstonePurge purge,
             IndexUpkeep indexes,
@@ -131,7 +131,7 @@ final class DataMessageHandler {
             case Message.TransferRequest request -> handoffs.transferSource().handle(from, request, context);
             case WitnessRequest request -> witness.handle(from, request, context);
             case Message.AbsenceRequest request -> absenceCheck.answer(from, request, context);
-            case BulkRequest request -> handoffs.bulkSource().handle(from, request, context);
+            case FileRequest request -> handoffs.bulkSource().handle(from, request, context);
             case PurgeRequest request -> purge.handle(from, request, context);
             case IndexRequest request -> indexes.asked(from, request, context);
             case ShardMessage.Pace pace -> coordinator.pace(pace, context);

@@ -307,15 +307,15 @@ public final class DataPlane {
      * go into the same log record, so that a crash keeps both or neither.
      */
     private DataEffect.Persist beforeWrite(DataEffect.Persist write, EventContext context) {
-        List<Mutation> record = write.mutations();
-        parts.loads.written(record);
-        parts.sortedViews.written(record, context.now().wallMillis());
-        parts.snapshot.beforeWrite(record);
+        List<Mutation> logEntry = write.mutations();
+        parts.loads.written(logEntry);
+        parts.sortedViews.written(logEntry, context.now().wallMillis());
+        parts.snapshot.beforeWrite(logEntry);
         // Replacing expired values by stubs changes nothing that indexes or streams see, so it needs no outbox entry.
         if (parts.expiredValues.storesStubs(write.writeId())) {
             return write;
         }
-        return new DataEffect.Persist(write.writeId(), parts.outbox.extend(write.writeId(), record, context));
+        return new DataEffect.Persist(write.writeId(), parts.outbox.extend(write.writeId(), logEntry, context));
     }
 
     private static ClusterState after(DataEvent event, ClusterState before) {

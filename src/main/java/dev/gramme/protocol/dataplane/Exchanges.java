@@ -7,7 +7,7 @@ import dev.gramme.protocol.antientropy.ExchangeLimits;
 import dev.gramme.protocol.antientropy.ExchangeResponder;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.antientropy.TreeBuildQueue;
-import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
@@ -47,7 +47,7 @@ final class Exchanges {
             LoopPartitions loopPartitions,
             LocalStores stores,
             MerkleTrees trees,
-            BulkCopies bulkCopies,
+            FileTransfers fileTransfers,
             PendingRequests requests,
             BackgroundBudgets budgets) {
         BackgroundBudget budget = budgets.of(BackgroundWork.EXCHANGES);
@@ -63,7 +63,7 @@ final class Exchanges {
                 stores,
                 builds,
                 stores.incompletePartitions(),
-                bulkCopies,
+                fileTransfers,
                 requests,
                 budget);
         BackgroundBudget ofAnswers = budgets.of(BackgroundWork.EXCHANGES);

@@ -45,7 +45,7 @@ final class LocalPurgeStore implements PurgeStore {
     /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */
     private static final int MIN_ENTRY_BYTES = 128;
     /** The pause after a failure to mark a partition incomplete. Otherwise each tick would retry and log it. */
-    private static final int MARK_RETRY_MILLIS = 1_000;
+    private static final int CHECKPOINT_RETRY_MILLIS = 1_000;
 
     private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());
 
@@ -57,7 +57,7 @@ final class LocalPurgeStore implements PurgeStore {
     private final IncompletePartitions incompletePartitions;
     private final BiPredicate<Key, VersionSet> isKept;
     private final QuarantinePlanner quarantine;
-    private long nextMarkNanos = Long.MIN_VALUE;
+    private long nextCheckpointNanos = Long.MIN_VALUE;
 
     /** @param isKept tells which states must stay, whatever their age */
     LocalPurgeStore(
@@ -298,9 +298,9 @@ final class LocalPurgeStore implements PurgeStore {
         boolean isFound = quarantine.findMinted(partition, event);
         // The search takes several ticks, and the partition may hold deleted values until its quarantine. Mark it
         // incomplete now, so that reads do not rely on it meanwhile.
-        boolean needsMark = !isFound && !incompletePartitions.isIncomplete(partition);
-        if (needsMark && event.nanos() >= nextMarkNanos && !prepareQuarantine(partition)) {
-            nextMarkNanos = event.nanosIn(MARK_RETRY_MILLIS);
+        boolean needsCheckpoint = !isFound && !incompletePartitions.isIncomplete(partition);
+        if (needsCheckpoint && event.nanos() >= nextCheckpointNanos && !prepareQuarantine(partition)) {
+            nextCheckpointNanos = event.nanosIn(CHECKPOINT_RETRY_MILLIS);
         }
         return isFound;
     }
@@ -312,7 +312,7 @@ final class LocalPurgeStore implements PurgeStore {
 
     @Override
     public @Nullable List<Mutation> ownVersionsToKeep(int partition) {
-        return quarantine.mintedInThisRun(partition);
+        return quarantine.mintedInThisBoot(partition);
     }
 
     @Override

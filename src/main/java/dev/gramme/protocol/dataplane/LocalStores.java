@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
@@ -13,7 +13,7 @@ import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.hints.HintDelivery;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The store itself has reported the damage by then. {@link #drop} and {@link #reassign} also return false if the
  * current event has written the hint's key, because the store does not show that write yet.
  */
-final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopies.Receiver {
+final class LocalStores implements TransferStore, HintDelivery.Holder, FileTransfers.Receiver {
     private final Replica replica;
     private final ReplicaStore store;
     private final Hints hints;
@@ -112,12 +112,12 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopie
     }
 
     @Override
-    public BulkStore bulk() {
+    public FileTransferStore bulk() {
         return store.bulk();
     }
 
     @Override
-    public BulkStore.Filter plainStates(long wallMillis) {
+    public FileTransferStore.Filter plainStates(long wallMillis) {
         return new PlainStates(dots.actor(), wallMillis);
     }
 

@@ -60,7 +60,7 @@ final class MintedKeySearch {
     void written(Mutation.SetState set) {
         if (set.partition() == partition
                 && writtenMeanwhile.size() <= QuarantinePlanner.MAX_MUTATIONS
-                && !replica.mintedInThisRun(set.state()).isEmpty()) {
+                && !replica.mintedInThisBoot(set.state()).isEmpty()) {
             writtenMeanwhile.add(set.key());
         }
     }
@@ -107,7 +107,7 @@ final class MintedKeySearch {
         last = next.last;
         isAtEnd = last == null;
         for (ReplicaStore.Entry entry : next.entries) {
-            VersionSet minted = replica.mintedInThisRun(entry.state());
+            VersionSet minted = replica.mintedInThisBoot(entry.state());
             if (!minted.isEmpty()) {
                 found.add(entry.key());
                 foundBytes += entry.key().sizeBytes() + StateCodec.sizeHint(minted);

@@ -3,8 +3,8 @@ package dev.gramme.protocol.dataplane;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.bulk.BulkCopies;
-import dev.gramme.protocol.bulk.BulkSource;
+import dev.gramme.protocol.filetransfer.FileTransfers;
+import dev.gramme.protocol.filetransfer.FileSender;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
@@ -23,7 +23,7 @@ import dev.gramme.protocol.transfer.TransferSource;
  *   <li>{@link HintDelivery} hands hints to owners that are back.
  *   <li>{@link IncomingTransfers} fetches the partitions that this node gains in a ring change, and
  *       {@link TransferSource} answers such requests of other nodes, page by page.
- *   <li>{@link BulkSource} sends a partition as a whole file, which is faster than key by key.
+ *   <li>{@link FileSender} sends a partition as a whole file, which is faster than key by key.
  *   <li>{@link PartitionCleanup} removes the partitions that this node no longer owns.
  * </ul>
  *
@@ -33,14 +33,14 @@ final class PartitionHandoffs {
     private final HintDelivery hintDelivery;
     private final IncomingTransfers incomingTransfers;
     private final TransferSource transferSource;
-    private final BulkSource bulkSource;
+    private final FileSender bulkSource;
     private final PartitionCleanup partitionCleanup;
 
     PartitionHandoffs(
             HintDelivery hintDelivery,
             IncomingTransfers incomingTransfers,
             TransferSource transferSource,
-            BulkSource bulkSource,
+            FileSender bulkSource,
             PartitionCleanup partitionCleanup) {
         this.hintDelivery = hintDelivery;
         this.incomingTransfers = incomingTransfers;
@@ -57,7 +57,7 @@ final class PartitionHandoffs {
         return transferSource;
     }
 
-    BulkSource bulkSource() {
+    FileSender bulkSource() {
         return bulkSource;
     }
 
@@ -66,7 +66,7 @@ final class PartitionHandoffs {
             LoopPartitions loopPartitions,
             LocalStores stores,
             Exchanges exchanges,
-            BulkCopies bulkCopies,
+            FileTransfers fileTransfers,
             PendingRequests requests,
             BackgroundBudgets budgets) {
         NodeId self = settings.self();
@@ -84,14 +84,14 @@ final class PartitionHandoffs {
                         settings.pullsAtOnce(),
                         settings.pullPageBytes(),
                         stores,
-                        bulkCopies,
+                        fileTransfers,
                         exchanges.trees(),
                         exchanges.initiator().lossCheck(),
                         requests,
                         taken),
                 new TransferSource(
                         self, stores, exchanges.initiator()::isComparedWithAllButExcluded, exchanges.trees(), given),
-                new BulkSource(self, stores.store(), stores.incompletePartitions(), given),
+                new FileSender(self, stores.store(), stores.incompletePartitions(), given),
                 new PartitionCleanup(self, loopPartitions, stores, stores.hints(), stores.replica()::renewActor));
     }
 

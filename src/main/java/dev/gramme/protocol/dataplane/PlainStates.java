@@ -4,12 +4,12 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.UnsentChanges;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.protocol.transaction.Sweep;
 
 /**
- * Decides which keys a {@linkplain dev.gramme.protocol.bulk bulk copy} may install. Such a copy skips the merge that
+ * Decides which keys a {@linkplain dev.gramme.protocol.filetransfer bulk copy} may install. Such a copy skips the merge that
  * each key's state normally goes through. That is safe only for a <em>plain</em> state, which a merge into an empty
  * store would do nothing but store. The others are left out, and arrive later by an ordinary merge. They are the states
  * that:
@@ -24,7 +24,7 @@ import dev.gramme.protocol.transaction.Sweep;
  * @param actor this node's actor
  * @param wallMillis the present time at this node
  */
-public record PlainStates(long actor, long wallMillis) implements BulkStore.Filter {
+public record PlainStates(long actor, long wallMillis) implements FileTransferStore.Filter {
     @Override
     public boolean test(Key key, VersionSet state) {
         return state.context().counterOf(actor) == 0

@@ -12,7 +12,7 @@ import dev.gramme.protocol.backup.BackupReader;
 import dev.gramme.protocol.backup.restore.AbsenceCheck;
 import dev.gramme.protocol.backup.restore.RestoreOperation;
 import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
-import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.changes.Expiries;
 import dev.gramme.protocol.changes.Flushes;
 import dev.gramme.protocol.changes.Notices;
@@ -29,7 +29,7 @@ import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.damage.BadSectorRepair;
-import dev.gramme.protocol.damage.CopyWitness;
+import dev.gramme.protocol.damage.ReplicaWitness;
 import dev.gramme.protocol.dataplane.reads.KeyLoads;
 import dev.gramme.protocol.dataplane.reads.ParkedEvents;
 import dev.gramme.protocol.dataplane.reads.PlaneReads;
@@ -90,9 +90,9 @@ final class PlaneComponents {
     final TombstonePurge purge;
     final ExpiredValues expiredValues;
     final WriterDelay writerDelay;
-    private final BulkCopies bulkCopies;
+    private final FileTransfers fileTransfers;
     private final BadSectorRepair badSectors;
-    private final CopyWitness witness;
+    private final ReplicaWitness witness;
     private final PendingRequests requests = new PendingRequests();
 
     // Work that follows from writes: indexes, change streams and abandoned transactions.
@@ -186,14 +186,14 @@ final class PlaneComponents {
 
         // Anti-entropy, hinted handoff and transfers.
         LocalStores stores = new LocalStores(replica, store, hints, dots, incompletePartitions);
-        this.bulkCopies = new BulkCopies(
+        this.fileTransfers = new FileTransfers(
                 self, stores, settings.pullPageBytes(), requests, purge::askForFencesNow, this::copiedInBulk);
-        this.exchanges = Exchanges.of(settings, loopPartitions, stores, merkleTrees, bulkCopies, requests, budgets);
+        this.exchanges = Exchanges.of(settings, loopPartitions, stores, merkleTrees, fileTransfers, requests, budgets);
         this.partitionHandoffs =
-                PartitionHandoffs.of(settings, loopPartitions, stores, exchanges, bulkCopies, requests, budgets);
+                PartitionHandoffs.of(settings, loopPartitions, stores, exchanges, fileTransfers, requests, budgets);
         this.partitionHandoffs.topologyChanged(topology);
         this.badSectors = new BadSectorRepair(self, loopPartitions, store.unreadableFiles(), requests);
-        this.witness = new CopyWitness(self, store, incompletePartitions, budgets.of(BackgroundWork.EXCHANGES));
+        this.witness = new ReplicaWitness(self, store, incompletePartitions, budgets.of(BackgroundWork.EXCHANGES));
 
         // Requests of operators. A snapshot consults the sweep for abandoned transactions.
         this.sweep = new Sweep(store::read);
@@ -281,7 +281,7 @@ final class PlaneComponents {
                 .add(expiredValues::readStrongValues)
                 .addTimed(coordinator::tick, coordinator::dueNanos)
                 .pollWhile(() -> writerDelay.heldAnswers() > 0)
-                .add(bulkCopies::tick, bulkCopies::isBusy)
+                .add(fileTransfers::tick, fileTransfers::isBusy)
                 .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
                 .add(exchanges::tick, exchanges.initiator()::isBusy)
                 .add(indexCheckTrigger::tick)

@@ -113,7 +113,7 @@ final class QuarantinePlanner {
      * {@link PurgeStore#ownVersionsToKeep}.
      */
     @Nullable
-    List<Mutation> mintedInThisRun(int partition) {
+    List<Mutation> mintedInThisBoot(int partition) {
         MintedKeySearch ended = search;
         if (ended == null || ended.partition != partition) {
             return null;
@@ -122,7 +122,7 @@ final class QuarantinePlanner {
         BoundedMutations kept = new BoundedMutations();
         try {
             for (Key key : ended.keys()) {
-                VersionSet minted = replica.mintedInThisRun(store.read(partition, key));
+                VersionSet minted = replica.mintedInThisBoot(store.read(partition, key));
                 if (!minted.isEmpty() && !kept.add(new Mutation.SetState(partition, key, minted), key, minted)) {
                     LOG.log(
                             System.Logger.Level.WARNING,
@@ -175,7 +175,7 @@ final class QuarantinePlanner {
                 // A hint without a state refers to the state that this node holds as an owner.
                 boolean isReference = hint.state().isEmpty();
                 boolean isFresh = !isReference && replica.isHintFenceAtLeast(hint.key(), fence);
-                VersionSet retained = keepsMinted ? replica.mintedInThisRun(hint.state()) : VersionSet.EMPTY;
+                VersionSet retained = keepsMinted ? replica.mintedInThisBoot(hint.state()) : VersionSet.EMPTY;
                 boolean isDropped = isReference || (!isFresh && !retained.equals(hint.state()));
                 if (isDropped && !drops.add(drop(hint, retained), hint.key(), retained)) {
                     return false;

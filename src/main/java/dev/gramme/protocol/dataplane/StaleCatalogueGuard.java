@@ -52,7 +52,7 @@ final class StaleCatalogueGuard {
         // without them.
         if (cluster.hasStrongBuckets()
                 && cluster.policy(request.key()) == ConflictPolicy.STRONG
-                && cluster.view().understands(from, Formats.STRAY_WRITES)
+                && cluster.view().understands(from, Formats.UNORDERED_WRITES)
                 && RequestIds.originOf(request.id()) == RequestOrigin.COORDINATOR
                 && refusalIfPlain(request) instanceof Message.KeyReply refusal) {
             event.out().send(from, refusal);

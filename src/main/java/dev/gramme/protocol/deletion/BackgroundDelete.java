@@ -22,7 +22,7 @@ import dev.gramme.model.version.CausalContext;
  */
 public record BackgroundDelete(
         String id,
-        Moment began,
+        DeleteCutoff began,
         int r,
         State state,
         NodeId node,
@@ -47,7 +47,7 @@ public record BackgroundDelete(
      *
      * @param partitions Q, the number of partitions of the ring
      */
-    static BackgroundDelete begun(String id, Moment began, int r, NodeId node, KeyRange range, int partitions) {
+    static BackgroundDelete begun(String id, DeleteCutoff began, int r, NodeId node, KeyRange range, int partitions) {
         long revision = 1;
         long deleted = 0;
         int partition = range.firstPartition(partitions);
@@ -87,7 +87,7 @@ public record BackgroundDelete(
      * longer needed.
      */
     BackgroundDelete over(State end) {
-        Moment time = new Moment(CausalContext.EMPTY, began.wallMillis());
+        DeleteCutoff time = new DeleteCutoff(CausalContext.EMPTY, began.wallMillis());
         return new BackgroundDelete(id, time, r, end, node, revision, partition, range, left, deleted, "");
     }
 

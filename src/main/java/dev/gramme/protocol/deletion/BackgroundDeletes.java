@@ -22,12 +22,12 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The entry point for background deletes. It begins them with a {@link DeleteRun} at this node, and shows and cancels
- * those of all nodes through their job records ({@link DeleteJobs}). It also reads those records regularly, and takes
+ * The entry point for background deletes. It begins them with a {@link DeleteJob} at this node, and shows and cancels
+ * those of all nodes through their job records ({@link DeleteJobStore}). It also reads those records regularly, and takes
  * over a delete whose record has stopped changing. Not thread-safe.
  */
 public final class BackgroundDeletes {
-    /** The key whose siblings are the {@linkplain DeleteJobs records}. */
+    /** The key whose siblings are the {@linkplain DeleteJobStore records}. */
     public static final Key RECORDS = Key.of(BackgroundDelete.JOBS_BUCKET, "records");
 
     /** The most deletes that can run in the cluster at the same time. */
@@ -50,8 +50,8 @@ public final class BackgroundDeletes {
     private final DeletionSettings settings;
     private final InternalClient client;
     private final BackgroundBudget budget;
-    private final DeleteJobs records;
-    private final SortedMap<String, DeleteRun> runs = new TreeMap<>();
+    private final DeleteJobStore jobStore;
+    private final SortedMap<String, DeleteJob> activeJobs = new TreeMap<>();
     private final SortedMap<String, Watched> watched = new TreeMap<>();
 
     /** @param partitions Q, the number of partitions of the ring */
@@ -62,7 +62,7 @@ public final class BackgroundDeletes {
         this.settings = settings;
         this.client = new InternalClient(client);
         this.budget = budget;
-        this.records = new DeleteJobs(this.client, settings.requestMillis());
+        this.jobStore = new DeleteJobStore(this.client, settings.requestMillis());
     }
 
     /** Begins to look for deletes that this node must carry on. */
@@ -71,10 +71,10 @@ public final class BackgroundDeletes {
     }
 
     private void checkRecords(Now now) {
-        records.read(
+        jobStore.read(
                 (entries, at) -> {
                     watched.keySet().retainAll(entries.keySet());
-                    runs.values().removeIf(DeleteRun::isStopped);
+                    activeJobs.values().removeIf(DeleteJob::isStopped);
                     entries.values().forEach(entry -> takeOverIfAbandoned(entry, at));
                     client.after(settings.lookMillis(), this::checkRecords);
                 },
@@ -82,15 +82,15 @@ public final class BackgroundDeletes {
                 failed -> client.after(settings.retryMillis(), this::checkRecords));
     }
 
-    private void takeOverIfAbandoned(DeleteJobs.Entry entry, Now now) {
+    private void takeOverIfAbandoned(DeleteJobStore.Entry entry, Now now) {
         BackgroundDelete delete = entry.delete();
         if (delete.isOver()) {
             if (entry.versions().size() > 1) {
                 // One node has saved its progress while another ended the delete, so the delete has several records.
                 // Replace them with the final one.
-                records.write(delete.savedBy(self), List.of(entry), (outcome, at) -> {});
+                jobStore.write(delete.savedBy(self), List.of(entry), (outcome, at) -> {});
             }
-        } else if (!runs.containsKey(delete.id())) {
+        } else if (!activeJobs.containsKey(delete.id())) {
             Watched before = watched.get(delete.id());
             if (before == null || before.revision() != delete.revision()) {
                 before = new Watched(delete.revision(), now.nanos());
@@ -107,15 +107,15 @@ public final class BackgroundDeletes {
 
     private void run(BackgroundDelete delete, Now now) {
         watched.remove(delete.id());
-        DeleteRun before = runs.get(delete.id());
+        DeleteJob before = activeJobs.get(delete.id());
         if (before != null && !before.isStopped()) {
             // The periodic check has found this node's first record, and started a run, before the write of that record
             // was acknowledged. Don't start a second run.
             return;
         }
-        DeleteRun run = new DeleteRun(self, partitions, settings, client, records, budget, delete);
-        runs.put(delete.id(), run);
-        run.save(now);
+        DeleteJob job = new DeleteJob(self, partitions, settings, client, jobStore, budget, delete);
+        activeJobs.put(delete.id(), job);
+        job.save(now);
     }
 
     /**
@@ -125,7 +125,7 @@ public final class BackgroundDeletes {
      */
     public void begin(String id, KeyRange range, int r, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
-            DeleteJobs.Entry known = entries.get(id);
+            DeleteJobStore.Entry known = entries.get(id);
             int running = countOthersRunning(id, entries);
             if (known != null) {
                 then.accept(repeated(latest(known), range));
@@ -140,11 +140,11 @@ public final class BackgroundDeletes {
         });
     }
 
-    private int countOthersRunning(String id, SortedMap<String, DeleteJobs.Entry> entries) {
+    private int countOthersRunning(String id, SortedMap<String, DeleteJobStore.Entry> entries) {
         // Other requests may have begun deletes since the records were read.
         Set<String> ids = new TreeSet<>(beginning);
-        runs.forEach((other, run) -> {
-            if (!run.isStopped() && !entries.containsKey(other)) {
+        activeJobs.forEach((other, job) -> {
+            if (!job.isStopped() && !entries.containsKey(other)) {
                 ids.add(other);
             }
         });
@@ -158,8 +158,8 @@ public final class BackgroundDeletes {
     }
 
     /** Returns the progress of this node's own run, unless the stored record overrides it, as after a cancellation. */
-    private BackgroundDelete latest(DeleteJobs.Entry known) {
-        DeleteRun own = runs.get(known.delete().id());
+    private BackgroundDelete latest(DeleteJobStore.Entry known) {
+        DeleteJob own = activeJobs.get(known.delete().id());
         return own == null || own.isStopped() || known.delete().overrides(own.delete()) ? known.delete() : own.delete();
     }
 
@@ -180,10 +180,10 @@ public final class BackgroundDeletes {
     }
 
     /** Returns the oldest deletes that are over, so that the new one can take their place. */
-    private static List<DeleteJobs.Entry> forgotten(SortedMap<String, DeleteJobs.Entry> entries) {
-        List<DeleteJobs.Entry> over = new ArrayList<>(entries.values());
+    private static List<DeleteJobStore.Entry> forgotten(SortedMap<String, DeleteJobStore.Entry> entries) {
+        List<DeleteJobStore.Entry> over = new ArrayList<>(entries.values());
         over.removeIf(entry -> !entry.delete().isOver());
-        over.sort(Comparator.comparing(DeleteJobs.Entry::delete, NEWEST_FIRST));
+        over.sort(Comparator.comparing(DeleteJobStore.Entry::delete, NEWEST_FIRST));
         return over.subList(Math.min(over.size(), MAX_OVER), over.size());
     }
 
@@ -192,8 +192,8 @@ public final class BackgroundDeletes {
      * over.
      */
     private void beginUnlessOver(
-            String id, KeyRange range, int r, List<DeleteJobs.Entry> replaced, Consumer<DeleteAnswer> then) {
-        records.readLasting(
+            String id, KeyRange range, int r, List<DeleteJobStore.Entry> replaced, Consumer<DeleteAnswer> then) {
+        jobStore.readLasting(
                 id,
                 (over, now) -> {
                     if (over == null) {
@@ -205,14 +205,14 @@ public final class BackgroundDeletes {
                 failed -> then.accept(refused(failed)));
     }
 
-    private void begin(String id, KeyRange range, int r, List<DeleteJobs.Entry> replaced, Consumer<DeleteAnswer> then) {
+    private void begin(String id, KeyRange range, int r, List<DeleteJobStore.Entry> replaced, Consumer<DeleteAnswer> then) {
         client.list(new ListCommand.Dots(0), (outcome, now) -> {
             switch (outcome) {
                 case ListOutcome.Dots dots
                 when !now.isConfirmed() ->
                     then.accept(new DeleteAnswer.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, false));
                 case ListOutcome.Dots dots -> {
-                    Moment began = new Moment(dots.last(), now.wallMillis());
+                    DeleteCutoff began = new DeleteCutoff(dots.last(), now.wallMillis());
                     save(BackgroundDelete.begun(id, began, r, self, range, partitions), replaced, then);
                 }
                 case ListOutcome.Failed failed ->
@@ -224,8 +224,8 @@ public final class BackgroundDeletes {
         });
     }
 
-    private void save(BackgroundDelete delete, List<DeleteJobs.Entry> replaced, Consumer<DeleteAnswer> then) {
-        records.write(delete, replaced, (outcome, now) -> {
+    private void save(BackgroundDelete delete, List<DeleteJobStore.Entry> replaced, Consumer<DeleteAnswer> then) {
+        jobStore.write(delete, replaced, (outcome, now) -> {
             if (outcome instanceof PutOutcome.Written) {
                 run(delete, now);
             }
@@ -247,22 +247,22 @@ public final class BackgroundDeletes {
     }
 
     /** Reads the records for {@code action}, or tells {@code then} why they can't be read. */
-    private void withRecords(Consumer<DeleteAnswer> then, Consumer<SortedMap<String, DeleteJobs.Entry>> action) {
-        records.read((entries, now) -> action.accept(entries), failed -> then.accept(refused(failed)));
+    private void withRecords(Consumer<DeleteAnswer> then, Consumer<SortedMap<String, DeleteJobStore.Entry>> action) {
+        jobStore.read((entries, now) -> action.accept(entries), failed -> then.accept(refused(failed)));
     }
 
     /** Returns the deletes that this node is carrying out. */
     public List<BackgroundDelete> running() {
-        return runs.values().stream()
-                .filter(run -> !run.isStopped())
-                .map(DeleteRun::delete)
+        return activeJobs.values().stream()
+                .filter(job -> !job.isStopped())
+                .map(DeleteJob::delete)
                 .toList();
     }
 
     /** Tells how far a delete has got. */
     public void find(String id, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
-            DeleteJobs.Entry known = entries.get(id);
+            DeleteJobStore.Entry known = entries.get(id);
             then.accept(known == null ? new DeleteAnswer.Unknown() : new DeleteAnswer.Found(latest(known)));
         });
     }
@@ -281,8 +281,8 @@ public final class BackgroundDeletes {
     /** Ends a delete. If another node carries it out, that one stops when it saves its record next. */
     public void cancel(String id, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
-            DeleteJobs.Entry known = entries.get(id);
-            DeleteRun own = runs.get(id);
+            DeleteJobStore.Entry known = entries.get(id);
+            DeleteJob own = activeJobs.get(id);
             if (known == null) {
                 then.accept(new DeleteAnswer.Unknown());
                 return;
@@ -297,7 +297,7 @@ public final class BackgroundDeletes {
             }
             BackgroundDelete cancelled =
                     last.over(BackgroundDelete.State.CANCELLED).savedBy(self);
-            records.writeOver(cancelled, List.of(known), (outcome, at) -> then.accept(answer(cancelled, outcome)));
+            jobStore.writeOver(cancelled, List.of(known), (outcome, at) -> then.accept(answer(cancelled, outcome)));
         });
     }
 }

@@ -48,7 +48,7 @@ final class DeleteJobCodec {
         }
         String id = in.text("id");
         long wallMillis = in.int64("time");
-        Moment began = new Moment(ContextCodec.readContext(in), wallMillis);
+        DeleteCutoff began = new DeleteCutoff(ContextCodec.readContext(in), wallMillis);
         int r = in.count("r", Integer.MAX_VALUE);
         BackgroundDelete.State[] states = BackgroundDelete.State.values();
         BackgroundDelete.State state = states[in.count("state", states.length - 1)];

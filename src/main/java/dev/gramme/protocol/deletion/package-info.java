@@ -7,7 +7,7 @@
  * <p>A background delete removes the versions that existed when it began, and keeps those that are written later,
  * however long it takes. No clock can tell the two apart to the millisecond, but
  * {@linkplain dev.gramme.model.version.Dot dots} can: each node numbers its writes. So a delete begins by asking all
- * members for their last dots ({@link Moment}). Then a strict listing finds the keys, and each gets a tombstone whose
+ * members for their last dots ({@link DeleteCutoff}). Then a strict listing finds the keys, and each gets a tombstone whose
  * context covers exactly the earlier versions.
  *
  * <p>For example, n1 begins to delete a bucket, and n2 reports 40 as its actor's last counter. When the listing reaches
@@ -21,7 +21,7 @@
  *       since. The times of their versions decide. But it knows a node's actors before and after the one that the node
  *       had ({@link dev.gramme.model.version.ActorLine}), and members remember the last dots of nodes that have left.
  *   <li>In a last-write-wins bucket the latest version wins, whatever its writer has seen. So the tombstones carry the
- *       time at which the delete began, and lose to later writes ({@link DeleteRun}).
+ *       time at which the delete began, and lose to later writes ({@link DeleteJob}).
  * </ul>
  *
  * <p>The listing asks enough owners to find every write that W owners have acknowledged. It does not find writes that
@@ -29,7 +29,7 @@
  *
  * <h2>Where a delete is kept</h2>
  *
- * <p>All members can read the {@linkplain DeleteJobs records} of all deletes, because these are the siblings of one
+ * <p>All members can read the {@linkplain DeleteJobStore records} of all deletes, because these are the siblings of one
  * key in the store. One node runs a delete, and saves its progress every second. If it stops doing so, another one
  * continues from there. For a moment two nodes may do the same work, which does no harm: deleting a version twice is
  * the same as once.

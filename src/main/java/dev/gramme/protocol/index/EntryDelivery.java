@@ -125,7 +125,7 @@ final class EntryDelivery {
         Key entry = update.id().entry();
         // The index was dropped while this update was pending. Sending it would only add an entry that must be removed
         // again.
-        if (attempt.state.isPresent() && Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
+        if (attempt.state.isPresent() && Entries.isDropped(PassMarkers.indexOf(entry), event.cluster())) {
             queue.settled(update, attempt.state);
             return;
         }
@@ -175,7 +175,7 @@ final class EntryDelivery {
             // once.
             queue.repeat(update, attempt.state);
         } else if (attempt.contradictedAt == 0
-                || PassMarks.isMark(entry)
+                || PassMarkers.isMarker(entry)
                 || Entries.isDropped(entry.bucket(), event.cluster())) {
             // Nobody has contradicted the update, or there is no value to check it against: it is the mark of a pass,
             // or its index was dropped.

@@ -75,7 +75,7 @@ final class EntryRequests {
             Asker asker = askers.remove(answer.number());
             if (asker != null) {
                 if (!answer.fence().isNone()) {
-                    fences.put(new Copy(node, items.get(answer.number()).partition()), answer.fence());
+                    fences.put(new ReplicaId(node, items.get(answer.number()).partition()), answer.fence());
                 }
                 asker.answered(node, answer, event);
             }
@@ -87,13 +87,13 @@ final class EntryRequests {
         }
     }
 
-    private record Copy(NodeId node, int partition) {}
+    private record ReplicaId(NodeId node, int partition) {}
 
     /**
      * The last purged fence that each replica has named. A replica refuses an update from before that purge, which
      * might bring back a removed entry, unless the item repeats the fence and so proves that it is no delayed message.
      */
-    private final Map<Copy, PurgeFence> fences = new HashMap<>();
+    private final Map<ReplicaId, PurgeFence> fences = new HashMap<>();
 
     private final SortedMap<NodeId, Batch> unsent = new TreeMap<>();
 
@@ -121,7 +121,7 @@ final class EntryRequests {
     void add(NodeId node, int partition, Key entry, VersionSet state, Asker asker, EventContext event) {
         Batch batch = unsent.computeIfAbsent(node, Batch::new);
         batch.askers.put(batch.items.size(), asker);
-        PurgeFence fence = fences.getOrDefault(new Copy(node, partition), PurgeFence.NONE);
+        PurgeFence fence = fences.getOrDefault(new ReplicaId(node, partition), PurgeFence.NONE);
         batch.items.add(new IndexRequest.Item(batch.items.size(), partition, entry, state, fence));
         batch.sizeBytes += batch.items.getLast().sizeBytes();
         if (batch.items.size() == MAX_ITEMS || batch.sizeBytes >= MAX_BATCH_BYTES) {

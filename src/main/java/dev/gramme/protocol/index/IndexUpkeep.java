@@ -102,7 +102,7 @@ public final class IndexUpkeep implements OutboxConsumer {
             Mutation.SetState set, Supplier<VersionSet> before, WriteId writeId, EventContext event) {
         DeliveryQueue.Additions added = queue.additions();
         addUpdates(set, before.get(), added, event.cluster());
-        return added.joinRecord(writeId, event.out());
+        return added.joinLogEntry(writeId, event.out());
     }
 
     private static void addUpdates(

@@ -62,7 +62,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     record Removal(KeyRange range) implements Step {}
 
     /** Stores the partition's mark for one index, with a {@linkplain RequestedChecks level}. */
-    record Mark(Key mark, long level) implements Step {}
+    record Marker(Key marker, long level) implements Step {}
 
     final int partition;
 
@@ -146,7 +146,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         backoff.reset();
         pagesDone++;
         done = last;
-        if (last == null && steps.remove() instanceof Mark) {
+        if (last == null && steps.remove() instanceof Marker) {
             event.out().count(MetricEvent.INDEX_PARTITION_PASSED);
         }
     }
@@ -174,7 +174,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
             // DOUBTED serves as a plain absent state here. Dated after the stored entry, it removes that entry.
             case Removal removal -> {
                 for (Key entry : keys) {
-                    if (Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
+                    if (Entries.isDropped(PassMarkers.indexOf(entry), event.cluster())) {
                         addUpdate(
                                 entry,
                                 EntryState.DOUBTED.after(
@@ -183,13 +183,13 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                     }
                 }
             }
-            case Mark mark -> {
+            case Marker marker -> {
                 EntryState now = new EntryState(
                         HybridLogicalClock.firstOf(event.now().wallMillis()),
                         true,
                         0,
-                        RequestedChecks.valueOf(mark.level));
-                addUpdate(mark.mark, now.after(store.read(partition, mark.mark).latestTime()), added);
+                        RequestedChecks.valueOf(marker.level));
+                addUpdate(marker.marker, now.after(store.read(partition, marker.marker).latestTime()), added);
             }
         }
         return bytes;
@@ -204,7 +204,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                 case Values values -> page(values.range, Math.max(1, size / values.indexes.size()), event);
                 case Doubts doubts -> page(doubts.range, size, event);
                 case Removal removal -> page(removal.range, size, event);
-                case Mark mark -> List.of(mark.mark);
+                case Marker marker -> List.of(marker.marker);
             };
         }
         List<Key> keys = listed;

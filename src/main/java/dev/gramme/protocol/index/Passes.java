@@ -56,7 +56,7 @@ final class Passes {
     private static final int MAX_AT_ONCE = 4;
 
     /** The marks in a partition, and the sizes of its buckets of index entries and of its indexed buckets. */
-    private record Stored(KeyPage marks, SortedMap<String, BucketPage.BucketSize> sizes) {}
+    private record Stored(KeyPage markers, SortedMap<String, BucketPage.BucketSize> sizes) {}
 
     private final NodeId self;
     private final LoopPartitions loopPartitions;
@@ -75,7 +75,7 @@ final class Passes {
     /** The partitions that need a pass by this node, even if it is not their first owner. */
     private final BitSet copiedInBulk = new BitSet();
 
-    private @Nullable PassMarks marks;
+    private @Nullable PassMarkers markers;
     private long pagesOfEnded;
     private long nextCheckNanos = Long.MIN_VALUE;
     private int pauseMillis = FIRST_PAUSE_MILLIS;
@@ -197,10 +197,10 @@ final class Passes {
             return true;
         }
         try {
-            KeyRange allMarks = marks().all(partition);
+            KeyRange allMarkers = markers().all(partition);
             long wallMillis = event.now().wallMillis();
             List<BucketProperties> indexed = event.cluster().buckets().list(Catalogue.Kind.INDEXED);
-            Stored stored = listing.poll(partition, () -> stored(partition, allMarks, indexed, wallMillis), event);
+            Stored stored = listing.poll(partition, () -> stored(partition, allMarkers, indexed, wallMillis), event);
             if (stored == null) {
                 return false;
             }
@@ -208,7 +208,7 @@ final class Passes {
             RoutineChecks.OfPartition checks = routine.of(indexed, stored.sizes, event);
             requested.observe(indexed, event.nanos());
             indexed.forEach(bucket -> addDue(bucket, partition, checks, steps, event));
-            addRemovals(stored, allMarks, steps, event);
+            addRemovals(stored, allMarkers, steps, event);
             repairs.remove(partition);
             copiedInBulk.clear(partition);
             if (!steps.isEmpty()) {
@@ -236,8 +236,8 @@ final class Passes {
         List<Pass.Step> afterwards = new ArrayList<>();
         for (Index index : bucket.indexes().all()) {
             String hidden = Entries.bucketOf(bucket.bucket(), index);
-            Key mark = marks().of(hidden, partition);
-            EntryState passed = EntryState.of(store.read(partition, mark));
+            Key marker = markers().of(hidden, partition);
+            EntryState passed = EntryState.of(store.read(partition, marker));
             // An index that was created together with its empty table has no mark, but needs no pass to build it.
             boolean isBuilt = passed.isPresent() || index.isBuilt();
             long ageMillis =
@@ -251,7 +251,7 @@ final class Passes {
                 if (isBuilt || isRequested) {
                     afterwards.add(new Pass.Doubts(entriesOf(hidden)));
                 }
-                afterwards.add(new Pass.Mark(mark, isRequested ? wantedLevel : level));
+                afterwards.add(new Pass.Marker(marker, isRequested ? wantedLevel : level));
             }
         }
         if (!due.isEmpty()) {
@@ -268,10 +268,10 @@ final class Passes {
         return isCaughtUp;
     }
 
-    private static void addRemovals(Stored stored, KeyRange allMarks, List<Pass.Step> steps, EventContext event) {
-        if (stored.marks.keys().stream()
-                .anyMatch(mark -> Entries.isDropped(mark.name().sort().text(), event.cluster()))) {
-            steps.add(new Pass.Removal(allMarks));
+    private static void addRemovals(Stored stored, KeyRange allMarkers, List<Pass.Step> steps, EventContext event) {
+        if (stored.markers.keys().stream()
+                .anyMatch(marker -> Entries.isDropped(marker.name().sort().text(), event.cluster()))) {
+            steps.add(new Pass.Removal(allMarkers));
         }
         for (String hidden : stored.sizes.keySet()) {
             if (Entries.isHidden(hidden) && Entries.isDropped(hidden, event.cluster())) {
@@ -281,7 +281,7 @@ final class Passes {
     }
 
     /** Runs on any thread. */
-    private Stored stored(int partition, KeyRange allMarks, List<BucketProperties> indexed, long wallMillis) {
+    private Stored stored(int partition, KeyRange allMarkers, List<BucketProperties> indexed, long wallMillis) {
         NavigableSet<String> wanted = new TreeSet<>();
         indexed.forEach(bucket -> wanted.add(bucket.bucket()));
         SortedMap<String, BucketPage.BucketSize> sizes = new TreeMap<>();
@@ -292,7 +292,7 @@ final class Passes {
                     .forEach(size -> sizes.put(size.bucket(), size));
             after = page.complete() ? null : nextPage(page.buckets().getLast().bucket(), wanted);
         }
-        return new Stored(listAll(partition, allMarks, wallMillis), sizes);
+        return new Stored(listAll(partition, allMarkers, wallMillis), sizes);
     }
 
     /** Returns the name behind which to go on; null at the end. Hidden buckets come before all others. */
@@ -325,9 +325,9 @@ final class Passes {
         return new KeyRange(hidden, Bytes.EMPTY, FullName.FIRST, null, true, false);
     }
 
-    private PassMarks marks() {
-        PassMarks known = marks == null ? new PassMarks(partitions) : marks;
-        marks = known;
+    private PassMarkers markers() {
+        PassMarkers known = markers == null ? new PassMarkers(partitions) : markers;
+        markers = known;
         return known;
     }
 }

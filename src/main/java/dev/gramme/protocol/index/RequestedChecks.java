@@ -63,10 +63,10 @@ final class RequestedChecks {
         return hasAll;
     }
 
-    static long levelOf(EntryState mark) {
-        return mark.projection().isEmpty()
+    static long levelOf(EntryState marker) {
+        return marker.projection().isEmpty()
                 ? 0
-                : Long.parseLong(mark.projection().text());
+                : Long.parseLong(marker.projection().text());
     }
 
     /** Returns the value of a mark with this level. Older versions ignore it. */

@@ -49,7 +49,7 @@
  * each partition makes a {@linkplain Pass pass} {@linkplain RoutineChecks regularly}, after
  * {@linkplain IndexCheckTrigger each such event}, and when an operator asks for a repair. It adds all entries of its
  * values to the outbox again, and asks the owners of the values whether the entries in its partition are still correct.
- * The first pass builds a new index. Its {@linkplain PassMarks mark} is stored in the partition itself, so all owners
+ * The first pass builds a new index. Its {@linkplain PassMarkers mark} is stored in the partition itself, so all owners
  * see it, and the index is built when all partitions have one.
  *
  * <p>Values that arrive in a bulk copy bypass the outbox. Their new owner makes a pass instead, once the partition is

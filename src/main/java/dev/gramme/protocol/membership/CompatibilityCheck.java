@@ -1,7 +1,7 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.RingSnapshotCodec;
 import dev.gramme.protocol.message.MemberDescriptor;
@@ -45,13 +45,13 @@ public final class CompatibilityCheck {
     }
 
     /** Returns why the sender can't be a member of this cluster, as text for its operator; empty if it can. */
-    public Optional<Objection> objection(Sync sync) {
+    public Optional<Rejection> rejection(Sync sync) {
         if (!sync.cluster().equals(cluster)) {
-            return Objection.of("it belongs to cluster '" + sync.cluster() + "', and this node to cluster '" + cluster
+            return Rejection.of("it belongs to cluster '" + sync.cluster() + "', and this node to cluster '" + cluster
                     + "'. Correct its cluster name, or its list of members or seeds");
         }
         if (sync.partitions() != partitions) {
-            return Objection.of("it has Q = " + sync.partitions() + " partitions, and this cluster has " + partitions
+            return Rejection.of("it has Q = " + sync.partitions() + " partitions, and this cluster has " + partitions
                     + ". Q can't change: start the node with the cluster's Q and an empty data directory, and keep"
                     + " the old one until you have exported any data that it holds");
         }
@@ -66,15 +66,15 @@ public final class CompatibilityCheck {
      * @param mine this node's ring table. Without a ring, it has the configured N
      * @param isListed whether the sender is among this node's configured members
      */
-    public static Optional<Objection> objectionToReplicas(
+    public static Optional<Rejection> rejectionOfReplicas(
             int theirs, MemberDescriptor sender, RingSnapshot mine, boolean isListed) {
         if (sender.wireFormat() < Formats.EVICTIONS && RingSnapshotCodec.hasEviction(mine)) {
-            return Objection.of("its version (" + sender.program()
+            return Rejection.of("its version (" + sender.program()
                     + ") does not support the eviction that is staged or in force. Upgrade that node");
         }
         boolean isOlder = sender.wireFormat() < Formats.PLACEMENT;
         if (isOlder && RingSnapshotCodec.changesPlacement(mine)) {
-            return Objection.of("its version (" + sender.program()
+            return Rejection.of("its version (" + sender.program()
                     + ") does not support the pending change of N or of a zone. Upgrade that node");
         }
         // Both nodes are configured members of a new cluster, and neither has a ring yet (version 0).
@@ -82,29 +82,29 @@ public final class CompatibilityCheck {
                 isListed && mine.settled().version() == 0 && sender.progress().settled() == 0;
         int replicas = mine.settled().replicas();
         return theirs != replicas && (isOlder || areFounding)
-                ? Objection.of("it has N = " + theirs + " replicas, and this cluster has " + replicas
+                ? Rejection.of("it has N = " + theirs + " replicas, and this cluster has " + replicas
                         + ". Start the node with the cluster's N")
                 : Optional.empty();
     }
 
     /** Returns what is impossible in a member's descriptor, as text for its operator; empty if nothing is. */
-    public static Optional<Objection> objection(MemberDescriptor record) {
-        if (!isAddress(record.bridge())) {
-            return Objection.of("its address is '" + record.bridge()
+    public static Optional<Rejection> rejection(MemberDescriptor descriptor) {
+        if (!isAddress(descriptor.bridge())) {
+            return Rejection.of("its address is '" + descriptor.bridge()
                     + "', which is not a host:port that other nodes can connect to");
         }
-        if (record.weight() < 1 || record.weight() > RingMember.MAX_WEIGHT) {
-            return Objection.of("its weight is " + record.weight() + ": it must be 1 to " + RingMember.MAX_WEIGHT);
+        if (descriptor.weight() < 1 || descriptor.weight() > RingMember.MAX_WEIGHT) {
+            return Rejection.of("its weight is " + descriptor.weight() + ": it must be 1 to " + RingMember.MAX_WEIGHT);
         }
-        if (record.zone().length() > MAX_NAME || record.program().length() > MAX_NAME) {
-            return Objection.of("its zone or version has more than " + MAX_NAME + " characters");
+        if (descriptor.zone().length() > MAX_NAME || descriptor.program().length() > MAX_NAME) {
+            return Rejection.of("its zone or version has more than " + MAX_NAME + " characters");
         }
-        if (record.http().length() > MAX_ADDRESS) {
-            return Objection.of("its address has more than " + MAX_ADDRESS + " characters");
+        if (descriptor.http().length() > MAX_ADDRESS) {
+            return Rejection.of("its address has more than " + MAX_ADDRESS + " characters");
         }
-        if (record.incarnation() > MAX_INCARNATION) {
-            return Objection.of(
-                    "its incarnation is " + record.incarnation() + ": its clock is thousands of years ahead");
+        if (descriptor.incarnation() > MAX_INCARNATION) {
+            return Rejection.of(
+                    "its incarnation is " + descriptor.incarnation() + ": its clock is thousands of years ahead");
         }
         return Optional.empty();
     }

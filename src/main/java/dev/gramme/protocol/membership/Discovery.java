@@ -147,7 +147,7 @@ public final class Discovery {
     /** When the next {@link #tick} is due. */
     public long dueNanos() {
         long due = seeds.isEmpty() ? Long.MAX_VALUE : nextSeedsNanos;
-        if (bridges.keySet().stream().anyMatch(id -> swim.record(id) == null)) {
+        if (bridges.keySet().stream().anyMatch(id -> swim.descriptor(id) == null)) {
             due = Math.min(due, nextMembersNanos);
         }
         for (Retry retry : retries.values()) {
@@ -171,7 +171,7 @@ public final class Discovery {
 
     private void contactMembers() {
         List<NodeId> unknown = bridges.keySet().stream()
-                .filter(id -> !swim.records().containsKey(id))
+                .filter(id -> !swim.descriptors().containsKey(id))
                 .toList();
         int count = Math.min(unknown.size(), hasContactedMembers ? MEMBERS_AT_ONCE : MEMBERS_AT_FIRST);
         hasContactedMembers = true;
@@ -193,7 +193,7 @@ public final class Discovery {
     }
 
     private void resend(long nowNanos) {
-        retries.keySet().removeIf(id -> !swim.records().containsKey(id));
+        retries.keySet().removeIf(id -> !swim.descriptors().containsKey(id));
         new TreeMap<>(retries).forEach((id, retry) -> {
             if (nowNanos >= retry.atNanos()) {
                 // If this one can't be sent either, undeliverable() schedules the next try.
@@ -209,8 +209,8 @@ public final class Discovery {
      */
     public SortedMap<NodeId, String> addresses() {
         SortedMap<NodeId, String> addresses = new TreeMap<>(bridges);
-        swim.records().forEach((id, record) -> addresses.put(id, record.bridge()));
-        addresses.remove(swim.localRecord().id());
+        swim.descriptors().forEach((id, descriptor) -> addresses.put(id, descriptor.bridge()));
+        addresses.remove(swim.localDescriptor().id());
         return addresses;
     }
 

@@ -62,9 +62,9 @@ final class Dissemination {
     }
 
     /** Whether this descriptor, or a newer one of the same member, is still to be sent. */
-    boolean isQueued(MemberDescriptor record) {
-        QueuedRumour queued = bySubject.get(new Subject(record.id(), ""));
-        return queued != null && queued.rumour().incarnation() >= record.incarnation();
+    boolean isQueued(MemberDescriptor descriptor) {
+        QueuedRumour queued = bySubject.get(new Subject(descriptor.id(), ""));
+        return queued != null && queued.rumour().incarnation() >= descriptor.incarnation();
     }
 
     /** Adds a rumour, and removes those that it makes obsolete. */

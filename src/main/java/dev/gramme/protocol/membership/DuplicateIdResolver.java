@@ -25,23 +25,23 @@ final class DuplicateIdResolver {
     /** After this many pings without an answer, each lasting {@link Timings#probeMillis}, nobody is there. */
     private static final int MAX_TRIES = 3;
 
-    private static final class Dispute {
+    private static final class IdConflict {
         final long rival;
 
         @Nullable
-        MemberDescriptor record;
+        MemberDescriptor descriptor;
 
         long sequence;
         long pingedNanos;
         int tries = 1;
         boolean undelivered;
 
-        Dispute(long rival) {
+        IdConflict(long rival) {
             this.rival = rival;
         }
     }
 
-    private final SortedMap<NodeId, Dispute> disputes = new TreeMap<>();
+    private final SortedMap<NodeId, IdConflict> conflicts = new TreeMap<>();
     private final long timeoutNanos;
     private final Members members;
     private final MemberProbes probes;
@@ -59,11 +59,11 @@ final class DuplicateIdResolver {
 
     /** Returns what is known about the process with this {@code bootId} that calls itself {@code from}. */
     SenderKind senderKind(NodeId from, long bootId) {
-        MemberDescriptor record = members.membershipTable().record(from);
-        if (record == null) {
+        MemberDescriptor descriptor = members.membershipTable().descriptor(from);
+        if (descriptor == null) {
             return SenderKind.UNKNOWN;
         }
-        return record.bootId() == bootId ? SenderKind.MEMBER : SenderKind.RIVAL;
+        return descriptor.bootId() == bootId ? SenderKind.MEMBER : SenderKind.RIVAL;
     }
 
     /**
@@ -75,12 +75,12 @@ final class DuplicateIdResolver {
      * stays a RIVAL, and is sent the earlier descriptor, to choose a higher incarnation. The message goes to its
      * current address, because the known one is out of date.
      */
-    SenderKind takePlace(MemberDescriptor record) {
-        members.readmit(record.id());
-        members.learn(new Rumour.Alive(record));
-        SenderKind senderKind = senderKind(record.id(), record.bootId());
+    SenderKind takePlace(MemberDescriptor descriptor) {
+        members.readmit(descriptor.id());
+        members.learn(new Rumour.Alive(descriptor));
+        SenderKind senderKind = senderKind(descriptor.id(), descriptor.bootId());
         if (senderKind == SenderKind.RIVAL) {
-            out.contact(record.bridge(), /* everything= */ true);
+            out.contact(descriptor.bridge(), /* everything= */ true);
         }
         return senderKind;
     }
@@ -89,29 +89,29 @@ final class DuplicateIdResolver {
      * Notes a message of a process that uses the id of a member, and is not that member as far as this node knows.
      *
      * @param rival the boot id of the process
-     * @param record the descriptor of the process; null if it has not arrived yet
+     * @param descriptor the descriptor of the process; null if it has not arrived yet
      */
-    void rivalSpoke(NodeId id, long rival, @Nullable MemberDescriptor record, long nowNanos) {
-        Dispute dispute = disputes.get(id);
-        if (dispute == null || dispute.rival != rival) {
-            dispute = new Dispute(rival);
-            disputes.put(id, dispute);
-            ping(id, dispute, nowNanos);
+    void rivalSpoke(NodeId id, long rival, @Nullable MemberDescriptor descriptor, long nowNanos) {
+        IdConflict conflict = conflicts.get(id);
+        if (conflict == null || conflict.rival != rival) {
+            conflict = new IdConflict(rival);
+            conflicts.put(id, conflict);
+            ping(id, conflict, nowNanos);
         }
-        dispute.record = record == null ? dispute.record : record;
+        conflict.descriptor = descriptor == null ? conflict.descriptor : descriptor;
     }
 
     /** Handles the answer to a ping. Returns false if the ping was not sent by this resolver. */
     boolean answered(NodeId from, long bootId, long sequence) {
-        Dispute dispute = disputes.get(from);
-        if (dispute == null || dispute.sequence != sequence) {
+        IdConflict conflict = conflicts.get(from);
+        if (conflict == null || conflict.sequence != sequence) {
             return false;
         }
-        disputes.remove(from);
-        if (bootId != dispute.rival) {
-            out.refuseDuplicate(from, dispute.rival, dispute.record);
-        } else if (dispute.record != null) {
-            acceptRival(dispute.record);
+        conflicts.remove(from);
+        if (bootId != conflict.rival) {
+            out.refuseDuplicate(from, conflict.rival, conflict.descriptor);
+        } else if (conflict.descriptor != null) {
+            acceptRival(conflict.descriptor);
         } else {
             // The rival answers at the member's address, but its descriptor has not arrived.
             out.sync(from, /* everything= */ false);
@@ -120,38 +120,38 @@ final class DuplicateIdResolver {
     }
 
     void undeliverable(NodeId to, long sequence) {
-        Dispute dispute = disputes.get(to);
-        if (dispute != null && dispute.sequence == sequence) {
-            dispute.undelivered = true;
+        IdConflict conflict = conflicts.get(to);
+        if (conflict != null && conflict.sequence == sequence) {
+            conflict.undelivered = true;
         }
     }
 
     void tick(long nowNanos) {
-        new TreeMap<>(disputes).forEach((id, dispute) -> {
-            if (nowNanos - dispute.pingedNanos >= (dispute.undelivered ? timeoutNanos / 2 : timeoutNanos)) {
-                pingAgain(id, dispute, nowNanos);
+        new TreeMap<>(conflicts).forEach((id, conflict) -> {
+            if (nowNanos - conflict.pingedNanos >= (conflict.undelivered ? timeoutNanos / 2 : timeoutNanos)) {
+                pingAgain(id, conflict, nowNanos);
             }
         });
     }
 
-    private void pingAgain(NodeId id, Dispute dispute, long nowNanos) {
-        if (dispute.tries < MAX_TRIES) {
-            dispute.tries++;
-            dispute.undelivered = false;
-            ping(id, dispute, nowNanos);
+    private void pingAgain(NodeId id, IdConflict conflict, long nowNanos) {
+        if (conflict.tries < MAX_TRIES) {
+            conflict.tries++;
+            conflict.undelivered = false;
+            ping(id, conflict, nowNanos);
             return;
         }
-        disputes.remove(id);
-        if (dispute.record != null) {
-            acceptRival(dispute.record);
+        conflicts.remove(id);
+        if (conflict.descriptor != null) {
+            acceptRival(conflict.descriptor);
         }
     }
 
     /** Pings the member at its known address. */
-    private void ping(NodeId id, Dispute dispute, long nowNanos) {
-        dispute.sequence = probes.nextSequence();
-        dispute.pingedNanos = nowNanos;
-        gossipSender.pingUnknown(id, dispute.sequence);
+    private void ping(NodeId id, IdConflict conflict, long nowNanos) {
+        conflict.sequence = probes.nextSequence();
+        conflict.pingedNanos = nowNanos;
+        gossipSender.pingUnknown(id, conflict.sequence);
     }
 
     private void acceptRival(MemberDescriptor rival) {
@@ -162,6 +162,6 @@ final class DuplicateIdResolver {
 
     /** Extends all deadlines, because this node was paused. */
     void extendDeadlines(long nanos) {
-        disputes.values().forEach(dispute -> dispute.pingedNanos += nanos);
+        conflicts.values().forEach(conflict -> conflict.pingedNanos += nanos);
     }
 }

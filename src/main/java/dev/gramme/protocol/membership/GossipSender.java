@@ -51,7 +51,7 @@ final class GossipSender {
      */
     Gossip introduction(@Nullable NodeId to) {
         List<Rumour> rumours = new ArrayList<>();
-        rumours.add(new Rumour.Alive(members.localRecord()));
+        rumours.add(new Rumour.Alive(members.localDescriptor()));
         Rumour accusation = to == null ? null : members.membershipTable().accusation(to);
         if (accusation != null) {
             rumours.add(accusation);
@@ -71,7 +71,7 @@ final class GossipSender {
     }
 
     private Gossip gossip(List<Rumour> rumours) {
-        long bootId = members.localRecord().bootId();
+        long bootId = members.localDescriptor().bootId();
         return new Gossip(
                 bootId, ringHash, bucketsHash, members.membershipTable().hash(), rumours);
     }

@@ -2,7 +2,7 @@ package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.MemberDescriptor.Standing;
+import dev.gramme.protocol.message.MemberDescriptor.ServingState;
 import dev.gramme.protocol.message.Rumour;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,14 +42,14 @@ final class Members {
     private final SortedMap<NodeId, Long> unknownSince = new TreeMap<>();
 
     private final RemovedMembers removedMembers;
-    private MemberDescriptor localRecord;
+    private MemberDescriptor localDescriptor;
     private boolean isYielding;
     private long nowNanos;
     private long changes;
     private long changedNanos;
 
-    Members(MemberDescriptor localRecord, Timings timings, LocalHealth health, SplittableRandom random, long nowNanos) {
-        this.localRecord = localRecord;
+    Members(MemberDescriptor localDescriptor, Timings timings, LocalHealth health, SplittableRandom random, long nowNanos) {
+        this.localDescriptor = localDescriptor;
         this.timings = timings;
         this.health = health;
         this.order = new ProbeOrder(random);
@@ -63,8 +63,8 @@ final class Members {
         nowNanos = now;
     }
 
-    MemberDescriptor localRecord() {
-        return localRecord;
+    MemberDescriptor localDescriptor() {
+        return localDescriptor;
     }
 
     MembershipTable membershipTable() {
@@ -94,8 +94,8 @@ final class Members {
     }
 
     boolean isRestarting(NodeId id) {
-        MemberDescriptor record = membershipTable.record(id);
-        return record != null && record.standing() == Standing.LEAVING_FOR_RESTART;
+        MemberDescriptor descriptor = membershipTable.descriptor(id);
+        return descriptor != null && descriptor.servingState() == ServingState.LEAVING_FOR_RESTART;
     }
 
     /** Members that are down or about to restart. */
@@ -109,8 +109,8 @@ final class Members {
     }
 
     /** Announces {@code next} as this node's descriptor, with a higher incarnation than before. */
-    void updateLocalRecord(MemberDescriptor next) {
-        localRecord = next.withIncarnation(localRecord.incarnation() + 1);
+    void updateLocalDescriptor(MemberDescriptor next) {
+        localDescriptor = next.withIncarnation(localDescriptor.incarnation() + 1);
         announce();
     }
 
@@ -120,8 +120,8 @@ final class Members {
     }
 
     private void announce() {
-        membershipTable.learn(localRecord);
-        dissemination.add(new Rumour.Alive(localRecord));
+        membershipTable.learn(localDescriptor);
+        dissemination.add(new Rumour.Alive(localDescriptor));
         changed();
     }
 
@@ -131,13 +131,13 @@ final class Members {
     }
 
     void learn(Rumour rumour) {
-        boolean aboutSelf = rumour.member().equals(localRecord.id());
+        boolean aboutSelf = rumour.member().equals(localDescriptor.id());
         switch (rumour) {
             case Rumour.Alive alive -> {
                 if (aboutSelf) {
-                    supersedePreviousRun(alive.record());
+                    supersedePreviousBoot(alive.descriptor());
                 } else {
-                    learn(alive.record());
+                    learn(alive.descriptor());
                 }
             }
             case Rumour.Accused accused -> {
@@ -146,7 +146,7 @@ final class Members {
                 }
                 if (aboutSelf) {
                     refute(accused);
-                } else if (isDownVerdictOfOtherSite(accused)) {
+                } else if (isDownReportFromOtherSite(accused)) {
                     learn(new Rumour.Accused(accused.member(), accused.incarnation(), false, accused.accuser()));
                 } else {
                     learn(accused);
@@ -160,7 +160,7 @@ final class Members {
      * it declared all of them down, and that news arrives when the link returns. Local requests would fail until the
      * members had refuted it, so it counts only as a suspicion.
      */
-    private boolean isDownVerdictOfOtherSite(Rumour.Accused accused) {
+    private boolean isDownReportFromOtherSite(Rumour.Accused accused) {
         return accused.down()
                 && timings.zoneRoundTripMillis() > 0
                 && isNear(accused.member())
@@ -168,32 +168,32 @@ final class Members {
     }
 
     private boolean isNear(NodeId id) {
-        return membershipTable.record(id) instanceof MemberDescriptor record
-                && record.zone().equals(localRecord.zone());
+        return membershipTable.descriptor(id) instanceof MemberDescriptor descriptor
+                && descriptor.zone().equals(localDescriptor.zone());
     }
 
     /**
      * Announces an incarnation above that of an earlier run of this node. Otherwise the others would keep the older
      * descriptor.
      */
-    private void supersedePreviousRun(MemberDescriptor record) {
-        boolean above = record.incarnation() >= localRecord.incarnation()
-                && CompatibilityCheck.isRefutable(new Rumour.Alive(record));
-        if (record.bootId() != localRecord.bootId() && above && !isYielding) {
-            localRecord = localRecord.withIncarnation(record.incarnation() + 1);
+    private void supersedePreviousBoot(MemberDescriptor descriptor) {
+        boolean above = descriptor.incarnation() >= localDescriptor.incarnation()
+                && CompatibilityCheck.isRefutable(new Rumour.Alive(descriptor));
+        if (descriptor.bootId() != localDescriptor.bootId() && above && !isYielding) {
+            localDescriptor = localDescriptor.withIncarnation(descriptor.incarnation() + 1);
             announce();
         }
     }
 
     private void refute(Rumour.Accused accused) {
-        if (accused.incarnation() >= localRecord.incarnation() && !isYielding) {
+        if (accused.incarnation() >= localDescriptor.incarnation() && !isYielding) {
             health.worsen(1);
-            localRecord = localRecord.withIncarnation(accused.incarnation() + 1);
+            localDescriptor = localDescriptor.withIncarnation(accused.incarnation() + 1);
             announce();
-        } else if (!isYielding && !dissemination.isQueued(localRecord)) {
+        } else if (!isYielding && !dissemination.isQueued(localDescriptor)) {
             // The accuser has not heard the refutation, because every message that carried it may have been lost. So it
             // is sent again.
-            dissemination.add(new Rumour.Alive(localRecord));
+            dissemination.add(new Rumour.Alive(localDescriptor));
         }
     }
 
@@ -202,12 +202,12 @@ final class Members {
         removedMembers.readmit(id);
     }
 
-    private void learn(MemberDescriptor record) {
-        NodeId id = record.id();
-        MemberDescriptor before = membershipTable.record(id);
-        boolean valid = CompatibilityCheck.objection(record).isEmpty();
+    private void learn(MemberDescriptor descriptor) {
+        NodeId id = descriptor.id();
+        MemberDescriptor before = membershipTable.descriptor(id);
+        boolean valid = CompatibilityCheck.rejection(descriptor).isEmpty();
         boolean room = before != null || membershipTable.size() < MAX_MEMBERS;
-        if (!valid || !room || removedMembers.covers(new Rumour.Alive(record)) || !membershipTable.learn(record)) {
+        if (!valid || !room || removedMembers.covers(new Rumour.Alive(descriptor)) || !membershipTable.learn(descriptor)) {
             return;
         }
         if (before == null) {
@@ -215,22 +215,22 @@ final class Members {
             unknownSince.remove(id);
         }
         if (before == null
-                || before.bootId() != record.bootId()
-                || !before.bridge().equals(record.bridge())) {
+                || before.bootId() != descriptor.bootId()
+                || !before.bridge().equals(descriptor.bridge())) {
             reachability.startConnecting(id, nowNanos);
         }
-        dissemination.add(new Rumour.Alive(record));
+        dissemination.add(new Rumour.Alive(descriptor));
         updateSuspicion(id);
         changed();
     }
 
     private void learn(Rumour.Accused accused) {
         NodeId id = accused.member();
-        MemberDescriptor record = membershipTable.record(id);
-        if (record != null && accused.incarnation() < record.incarnation()) {
+        MemberDescriptor descriptor = membershipTable.descriptor(id);
+        if (descriptor != null && accused.incarnation() < descriptor.incarnation()) {
             return;
         }
-        if (removedMembers.covers(accused) || (record == null && !awaitRecord(id))) {
+        if (removedMembers.covers(accused) || (descriptor == null && !awaitDescriptor(id))) {
             return;
         }
         if (membershipTable.learn(accused)) {
@@ -245,7 +245,7 @@ final class Members {
      * Notes a member that others accuse before its own descriptor has arrived here. Returns false if too many are noted
      * already.
      */
-    private boolean awaitRecord(NodeId id) {
+    private boolean awaitDescriptor(NodeId id) {
         if (unknownSince.size() < MAX_MEMBERS) {
             unknownSince.putIfAbsent(id, nowNanos);
         }
@@ -266,7 +266,7 @@ final class Members {
 
     /** Starts or ends the suspicion of a member after a change in the table. */
     private void updateSuspicion(NodeId id) {
-        if (membershipTable.record(id) == null) {
+        if (membershipTable.descriptor(id) == null) {
             return;
         }
         Rumour.Accused accused = membershipTable.accusation(id);
@@ -289,9 +289,9 @@ final class Members {
      * @param down whether the member is down; otherwise it is suspected
      */
     void accuse(NodeId id, boolean down) {
-        MemberDescriptor record = membershipTable.record(id);
-        if (record != null && isAlive(id)) {
-            learn(new Rumour.Accused(id, record.incarnation(), down, localRecord.id()));
+        MemberDescriptor descriptor = membershipTable.descriptor(id);
+        if (descriptor != null && isAlive(id)) {
+            learn(new Rumour.Accused(id, descriptor.incarnation(), down, localDescriptor.id()));
         }
     }
 
@@ -325,12 +325,12 @@ final class Members {
      */
     List<NodeId> forget(Predicate<NodeId> kept) {
         List<NodeId> forgotten = new ArrayList<>();
-        for (MemberDescriptor record : membershipTable.records().values()) {
-            if (!isAlive(record.id())
+        for (MemberDescriptor descriptor : membershipTable.descriptors().values()) {
+            if (!isAlive(descriptor.id())
                     && removedMembers.isDownLongEnough(
-                            reachability.peer(record.id()).downNanos(nowNanos))
-                    && !kept.test(record.id())) {
-                forgotten.add(record.id());
+                            reachability.peer(descriptor.id()).downNanos(nowNanos))
+                    && !kept.test(descriptor.id())) {
+                forgotten.add(descriptor.id());
             }
         }
         unknownSince.forEach((id, since) -> {

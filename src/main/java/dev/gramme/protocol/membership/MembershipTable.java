@@ -24,44 +24,44 @@ import org.jspecify.annotations.Nullable;
  * incarnation, "down" overrides "suspect", and "suspect" overrides "alive".
  */
 final class MembershipTable {
-    private static final Comparator<MemberDescriptor> RECORDS =
+    private static final Comparator<MemberDescriptor> DESCRIPTORS =
             Comparator.comparingLong(MemberDescriptor::incarnation).thenComparingLong(MemberDescriptor::bootId);
 
     private static final Comparator<Rumour.Accused> ACCUSATIONS =
             Comparator.comparingLong(Rumour.Accused::incarnation).thenComparing(Rumour.Accused::down);
 
-    private final SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
+    private final SortedMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
     private final SortedMap<NodeId, Rumour.Accused> accusations = new TreeMap<>();
 
-    /** The same as {@link #records}. Used only for lookups, of which each event makes several for every member. */
-    private final Map<NodeId, MemberDescriptor> recordsById = new HashMap<>();
+    /** The same as {@link #descriptors}. Used only for lookups, of which each event makes several for every member. */
+    private final Map<NodeId, MemberDescriptor> descriptorsById = new HashMap<>();
 
     private long hash;
 
     /** All descriptors by id; a live, unmodifiable view. */
-    SortedMap<NodeId, MemberDescriptor> records() {
-        return Collections.unmodifiableSortedMap(records);
+    SortedMap<NodeId, MemberDescriptor> descriptors() {
+        return Collections.unmodifiableSortedMap(descriptors);
     }
 
     @Nullable
-    MemberDescriptor record(NodeId id) {
-        return recordsById.get(id);
+    MemberDescriptor descriptor(NodeId id) {
+        return descriptorsById.get(id);
     }
 
     int size() {
-        return records.size();
+        return descriptors.size();
     }
 
     /** Adds a descriptor. Returns false if it is not newer than the known one. */
-    boolean learn(MemberDescriptor record) {
-        MemberDescriptor before = recordsById.get(record.id());
-        if (before != null && RECORDS.compare(record, before) <= 0) {
+    boolean learn(MemberDescriptor descriptor) {
+        MemberDescriptor before = descriptorsById.get(descriptor.id());
+        if (before != null && DESCRIPTORS.compare(descriptor, before) <= 0) {
             return false;
         }
-        hash -= recordHash(record.id());
-        records.put(record.id(), record);
-        recordsById.put(record.id(), record);
-        hash += recordHash(record.id());
+        hash -= descriptorHash(descriptor.id());
+        descriptors.put(descriptor.id(), descriptor);
+        descriptorsById.put(descriptor.id(), descriptor);
+        hash += descriptorHash(descriptor.id());
         return true;
     }
 
@@ -74,9 +74,9 @@ final class MembershipTable {
         if (before != null && ACCUSATIONS.compare(accused, before) <= 0) {
             return false;
         }
-        hash -= recordHash(accused.member());
+        hash -= descriptorHash(accused.member());
         accusations.put(accused.member(), accused);
-        hash += recordHash(accused.member());
+        hash += descriptorHash(accused.member());
         return true;
     }
 
@@ -86,8 +86,8 @@ final class MembershipTable {
         if (accused == null) {
             return null;
         }
-        MemberDescriptor record = recordsById.get(id);
-        return record != null && accused.incarnation() >= record.incarnation() ? accused : null;
+        MemberDescriptor descriptor = descriptorsById.get(id);
+        return descriptor != null && accused.incarnation() >= descriptor.incarnation() ? accused : null;
     }
 
     MemberStatus status(NodeId id) {
@@ -100,30 +100,30 @@ final class MembershipTable {
 
     /** The highest incarnation in any rumour about the member; 0 if there was none. */
     long highestIncarnation(NodeId id) {
-        MemberDescriptor record = recordsById.get(id);
+        MemberDescriptor descriptor = descriptorsById.get(id);
         Rumour.Accused accused = accusations.get(id);
-        return Math.max(record == null ? 0 : record.incarnation(), accused == null ? 0 : accused.incarnation());
+        return Math.max(descriptor == null ? 0 : descriptor.incarnation(), accused == null ? 0 : accused.incarnation());
     }
 
     void forget(NodeId id) {
-        hash -= recordHash(id);
-        records.remove(id);
-        recordsById.remove(id);
+        hash -= descriptorHash(id);
+        descriptors.remove(id);
+        descriptorsById.remove(id);
         accusations.remove(id);
     }
 
     /** Returns the whole table as rumours, for a node that may know nothing yet. */
     List<Rumour> allRumours() {
         List<Rumour> all = new ArrayList<>();
-        for (MemberDescriptor record : records.values()) {
-            all.add(new Rumour.Alive(record));
-            Rumour.Accused accused = accusation(record.id());
+        for (MemberDescriptor descriptor : descriptors.values()) {
+            all.add(new Rumour.Alive(descriptor));
+            Rumour.Accused accused = accusation(descriptor.id());
             if (accused != null) {
                 all.add(accused);
             }
         }
         accusations.values().stream()
-                .filter(accused -> !records.containsKey(accused.member()))
+                .filter(accused -> !descriptors.containsKey(accused.member()))
                 .forEach(all::add);
         return all;
     }
@@ -136,15 +136,15 @@ final class MembershipTable {
         return hash;
     }
 
-    private long recordHash(NodeId id) {
-        MemberDescriptor record = recordsById.get(id);
-        if (record == null) {
+    private long descriptorHash(NodeId id) {
+        MemberDescriptor descriptor = descriptorsById.get(id);
+        if (descriptor == null) {
             return 0;
         }
         long name = Hashes.fnv(Hashes.FNV_BASIS, id.name());
-        long recordHash = mix(mix(name ^ record.incarnation()) + record.bootId());
+        long descriptorHash = mix(mix(name ^ descriptor.incarnation()) + descriptor.bootId());
         Rumour.Accused accused = accusation(id);
-        return accused == null ? recordHash : mix(recordHash + 2 * accused.incarnation() + (accused.down() ? 1 : 0));
+        return accused == null ? descriptorHash : mix(descriptorHash + 2 * accused.incarnation() + (accused.down() ? 1 : 0));
     }
 
     /** The finaliser of MurmurHash3: each bit of the argument changes about half the bits of the result. */

@@ -43,9 +43,9 @@ final class RelayedPings {
     void ping(NodeId requester, long requestersSequence, NodeId target, long nowNanos) {
         if (relays.size() < MAX_RELAYS) {
             // The nack must arrive before the requester's own probe ends.
-            long patience = Timings.nanos(timings.probeMillis() - timings.directMillis()) / 2;
+            long timeout = Timings.nanos(timings.probeMillis() - timings.directMillis()) / 2;
             long number = sequence.getAsLong();
-            relays.put(number, new Relay(requester, requestersSequence, nowNanos + patience));
+            relays.put(number, new Relay(requester, requestersSequence, nowNanos + timeout));
             sender.ping(target, number);
         }
     }

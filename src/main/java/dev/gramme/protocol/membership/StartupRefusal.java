@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class StartupRefusal {
     /** How long the process waits for a member that accepts it. */
-    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
+    private static final long TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
 
     /** The last refusal must be younger than this. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -63,7 +63,7 @@ public final class StartupRefusal {
         if (accepted) {
             reason = "";
         }
-        boolean due = nowNanos - firstNanos >= PATIENCE_NANOS && nowNanos - latestNanos < FRESH_NANOS;
+        boolean due = nowNanos - firstNanos >= TIMEOUT_NANOS && nowNanos - latestNanos < FRESH_NANOS;
         return due ? reason : "";
     }
 }

@@ -72,18 +72,18 @@ public final class Swim {
     private long nextExchangeNanos;
     private long nextForgetNanos;
 
-    /** @param localRecord this node's descriptor, with an incarnation above those of earlier runs */
-    public Swim(MemberDescriptor localRecord, Timings timings, long seed, MembershipEffects out, long nowNanos) {
+    /** @param localDescriptor this node's descriptor, with an incarnation above those of earlier runs */
+    public Swim(MemberDescriptor localDescriptor, Timings timings, long seed, MembershipEffects out, long nowNanos) {
         this.timings = timings;
         this.out = out;
         this.nowNanos = nowNanos;
         this.tickedNanos = nowNanos;
         SplittableRandom random = new SplittableRandom(seed);
         health = new LocalHealth(timings);
-        members = new Members(localRecord, timings, health, random.split(), nowNanos);
+        members = new Members(localDescriptor, timings, health, random.split(), nowNanos);
         gossipSender = new GossipSender(members, out, timings.lifeguard());
         probes = new MemberProbes(
-                timings, health, MembershipTable.mix(localRecord.bootId()) >>> 24, members, gossipSender);
+                timings, health, MembershipTable.mix(localDescriptor.bootId()) >>> 24, members, gossipSender);
         duplicateIdResolver = new DuplicateIdResolver(timings, members, probes, gossipSender, out);
         nextProbeNanos = nowNanos + random.nextLong(Timings.nanos(timings.periodMillis()));
         nextRetryNanos = nextProbeNanos;
@@ -170,7 +170,7 @@ public final class Swim {
         NodeId away = members.order()
                 .randomOf(
                         members.downOrRestarting(),
-                        id -> members.membershipTable().record(id) != null);
+                        id -> members.membershipTable().descriptor(id) != null);
         if (away != null) {
             out.sync(away, /* everything= */ false);
         }
@@ -206,10 +206,10 @@ public final class Swim {
      *
      * @param urgent whether to inform several members at once
      */
-    public void updateLocalRecord(MemberDescriptor next, boolean urgent) {
-        members.updateLocalRecord(next);
+    public void updateLocalDescriptor(MemberDescriptor next, boolean urgent) {
+        members.updateLocalDescriptor(next);
         if (urgent) {
-            boolean farewell = next.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART;
+            boolean farewell = next.servingState() == MemberDescriptor.ServingState.LEAVING_FOR_RESTART;
             gossipSender.spread(farewell ? FAREWELL_FANOUT : URGENT_FANOUT);
         }
     }
@@ -219,18 +219,18 @@ public final class Swim {
         members.setYielding(whether);
     }
 
-    public MemberDescriptor localRecord() {
-        return members.localRecord();
+    public MemberDescriptor localDescriptor() {
+        return members.localDescriptor();
     }
 
     /** Returns the descriptors of all known members, this node included; a live view. */
-    public SortedMap<NodeId, MemberDescriptor> records() {
-        return members.membershipTable().records();
+    public SortedMap<NodeId, MemberDescriptor> descriptors() {
+        return members.membershipTable().descriptors();
     }
 
     /** Returns the descriptor of a member; null if it is not known. */
-    public @Nullable MemberDescriptor record(NodeId id) {
-        return members.membershipTable().record(id);
+    public @Nullable MemberDescriptor descriptor(NodeId id) {
+        return members.membershipTable().descriptor(id);
     }
 
     /** Returns the members that are not {@linkplain #isReachable reachable}, by id. */
@@ -253,7 +253,7 @@ public final class Swim {
 
     /** Whether the member is known, and neither down nor about to restart. */
     public boolean isAlive(NodeId id) {
-        return members.membershipTable().record(id) != null && members.isAlive(id);
+        return members.membershipTable().descriptor(id) != null && members.isAlive(id);
     }
 
     /** Whether the member answers this node itself, as far as known. */
@@ -305,13 +305,13 @@ public final class Swim {
      *
      * @return what the process is taken for now
      */
-    public SenderKind introduce(MemberDescriptor record) {
-        SenderKind senderKind = senderKind(record.id(), record.bootId());
-        if (senderKind == SenderKind.RIVAL && members.isAlive(record.id())) {
-            duplicateIdResolver.rivalSpoke(record.id(), record.bootId(), record, nowNanos);
+    public SenderKind introduce(MemberDescriptor descriptor) {
+        SenderKind senderKind = senderKind(descriptor.id(), descriptor.bootId());
+        if (senderKind == SenderKind.RIVAL && members.isAlive(descriptor.id())) {
+            duplicateIdResolver.rivalSpoke(descriptor.id(), descriptor.bootId(), descriptor, nowNanos);
             return SenderKind.RIVAL;
         }
-        return duplicateIdResolver.takePlace(record);
+        return duplicateIdResolver.takePlace(descriptor);
     }
 
     /**
@@ -319,9 +319,9 @@ public final class Swim {
      * still answers there, this is a copy of its machine. The copy would wait for ever, because the answers to its
      * handshake go to the member, so it is refused now.
      */
-    public void checkForCopy(MemberDescriptor record) {
-        if (senderKind(record.id(), record.bootId()) == SenderKind.RIVAL && members.isAlive(record.id())) {
-            duplicateIdResolver.rivalSpoke(record.id(), record.bootId(), null, nowNanos);
+    public void checkForCopy(MemberDescriptor descriptor) {
+        if (senderKind(descriptor.id(), descriptor.bootId()) == SenderKind.RIVAL && members.isAlive(descriptor.id())) {
+            duplicateIdResolver.rivalSpoke(descriptor.id(), descriptor.bootId(), null, nowNanos);
         }
     }
 
@@ -335,7 +335,7 @@ public final class Swim {
             // An accusation against this node always counts, because this node can refute it.
             if (isCredible
                     || rumour instanceof Rumour.Alive
-                    || rumour.member().equals(localRecord().id())) {
+                    || rumour.member().equals(localDescriptor().id())) {
                 members.learn(rumour);
             }
         }
@@ -382,13 +382,13 @@ public final class Swim {
             case Message.Rumours ignored -> {}
             case Message.Sync ignored -> {}
             case Message.CataloguePage ignored -> {}
-            case Message.DiskMarks ignored -> {}
+            case Message.DiskEpochs ignored -> {}
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
             case Message.StoragePoll ignored -> {}
             case Message.EvictionPoll ignored -> {}
-            case Message.LastWords ignored -> {}
+            case Message.FatalError ignored -> {}
         }
     }
 
@@ -405,20 +405,20 @@ public final class Swim {
             case Message.Rumours ignored -> handleSendFailure(to);
             case Message.CataloguePage ignored -> handleSendFailure(to);
             case Message.Sync ignored -> {}
-            case Message.DiskMarks ignored -> {}
+            case Message.DiskEpochs ignored -> {}
             case Message.Refusal ignored -> {}
             case Message.Clock ignored -> {}
             case Message.PodPoll ignored -> {}
             case Message.StoragePoll ignored -> {}
             case Message.EvictionPoll ignored -> {}
-            case Message.LastWords ignored -> {}
+            case Message.FatalError ignored -> {}
         }
     }
 
     /** Probes a member at once to which a message could not be sent, unless that is known or being probed already. */
     private void handleSendFailure(NodeId id) {
         boolean fresh = !members.reachability().peer(id).isUnreachable() && !probes.isProbing(id, false);
-        if (fresh && members.membershipTable().record(id) != null && isProbed(id)) {
+        if (fresh && members.membershipTable().descriptor(id) != null && isProbed(id)) {
             members.reachability().recordSendFailure(id);
             probes.probe(id, /* reachabilityOnly= */ false, nowNanos);
         }

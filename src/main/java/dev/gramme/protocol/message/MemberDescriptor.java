@@ -1,7 +1,7 @@
 package dev.gramme.protocol.message;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param bootId a random number that is new at each start
  * @param incarnation raised with each change, and to refute a rumour that the member has failed. It begins with the
  *     wall clock's milliseconds, so that a restarted node is above its earlier run
- * @param standing whether the member takes requests
+ * @param servingState whether the member takes requests
  * @param bridge the address at which it listens for other nodes, host:port
  * @param http the address of its HTTP API, host:port
  * @param zone its failure domain, such as a rack or a data centre
@@ -27,7 +27,7 @@ public record MemberDescriptor(
         NodeId id,
         long bootId,
         long incarnation,
-        Standing standing,
+        ServingState servingState,
         String bridge,
         String http,
         String zone,
@@ -47,10 +47,10 @@ public record MemberDescriptor(
      * Returns an error message that names a member too old for {@code feature}, which needs the wire format
      * {@code format}; empty if all members understand it.
      */
-    public static Optional<Objection> objectionTo(String feature, int format, Collection<MemberDescriptor> members) {
+    public static Optional<Rejection> rejectionOf(String feature, int format, Collection<MemberDescriptor> members) {
         for (MemberDescriptor member : members) {
             if (member.wireFormat < format) {
-                return Objection.of(member.id + " runs an older version (" + member.program + ") that does not support "
+                return Rejection.of(member.id + " runs an older version (" + member.program + ") that does not support "
                         + feature + ": upgrade it first");
             }
         }
@@ -62,7 +62,7 @@ public record MemberDescriptor(
                 id,
                 bootId,
                 next,
-                standing,
+                servingState,
                 bridge,
                 http,
                 zone,
@@ -75,7 +75,7 @@ public record MemberDescriptor(
     }
 
     /** The order of the constants is part of the wire format. */
-    public enum Standing {
+    public enum ServingState {
         /** The member takes requests. */
         SERVING,
         /** The member is starting, or is not in the ring. It must not be asked. */

@@ -62,7 +62,7 @@ public sealed interface Message
                     Vote,
                     StatesPage,
                     IntactReply,
-                    BulkPiece,
+                    FilePiece,
                     TreeReply,
                     PurgeReply,
                     ListReply,
@@ -75,7 +75,7 @@ public sealed interface Message
     sealed interface PartitionRequest extends Message
             permits TransferRequest,
                     IntactRequest,
-                    BulkRequest,
+                    FileRequest,
                     WitnessRequest,
                     AbsenceRequest,
                     RepairRequest,
@@ -151,7 +151,7 @@ public sealed interface Message
     }
 
     /** The error that stops the sender, or keeps it from starting. It is only shown to operators. */
-    record LastWords(String error) implements Control {}
+    record FatalError(String error) implements Control {}
 
     /**
      * Two members tell each other how far their disks have come.
@@ -162,8 +162,8 @@ public sealed interface Message
      * @param remembered the latest mark that the sender knows of the receiver's disk
      * @param isSaved whether a mark of the same run as {@code remembered} is on the sender's disk
      */
-    record DiskMarks(
-            long bootId, long receiverBootId, DiskMark own, DiskMark remembered, boolean isSaved, boolean isAnswer)
+    record DiskEpochs(
+            long bootId, long receiverBootId, DiskEpoch own, DiskEpoch remembered, boolean isSaved, boolean isAnswer)
             implements Control {}
 
     /** A message by which members compare their clocks. */
@@ -498,7 +498,7 @@ public sealed interface Message
      * @param ring null if it is left out
      * @param buckets null if they are left out
      * @param accessKeys null if they are left out
-     * @param provenance null unless the receiver is known to understand it
+     * @param identityReport null unless the receiver is known to understand it
      */
     record Sync(
             String cluster,
@@ -510,7 +510,7 @@ public sealed interface Message
             @Nullable RingSnapshot ring,
             @Nullable CataloguePage buckets,
             @Nullable AccessKeyTable accessKeys,
-            @Nullable Provenance provenance)
+            @Nullable IdentityReport identityReport)
             implements WithGossip {
 
         public Sync(
@@ -526,7 +526,7 @@ public sealed interface Message
             this(cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, accessKeys, null);
         }
 
-        public Sync withProvenance(@Nullable Provenance next) {
+        public Sync withIdentityReport(@Nullable IdentityReport next) {
             return new Sync(
                     cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, accessKeys, next);
         }
@@ -534,7 +534,7 @@ public sealed interface Message
         /** @param keys null to leave them out */
         public Sync withAccessKeys(@Nullable AccessKeyTable keys) {
             return new Sync(
-                    cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, keys, provenance);
+                    cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, keys, identityReport);
         }
     }
 

@@ -36,7 +36,7 @@ public sealed interface PurgeReply extends Message.KeyReply {
     record Done(long id, ReplicaStatus status, PurgeFence fence, boolean committed) implements PurgeReply {}
 
     /** Answers a {@link PurgeRequest.Inquiry}. */
-    record Testimony(long id, Knowledge knowledge) implements PurgeReply {}
+    record PurgeStatus(long id, Knowledge knowledge) implements PurgeReply {}
 
     /** An owner's knowledge of a purge. The order of the constants is part of the wire format. */
     enum Knowledge {

@@ -10,15 +10,15 @@ public sealed interface Rumour {
     long incarnation();
 
     /** The member's own descriptor (SWIM: "alive"). */
-    record Alive(MemberDescriptor record) implements Rumour {
+    record Alive(MemberDescriptor descriptor) implements Rumour {
         @Override
         public NodeId member() {
-            return record.id();
+            return descriptor.id();
         }
 
         @Override
         public long incarnation() {
-            return record.incarnation();
+            return descriptor.incarnation();
         }
     }
 

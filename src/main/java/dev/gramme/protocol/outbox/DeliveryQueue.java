@@ -110,7 +110,7 @@ public final class DeliveryQueue implements ScanTarget {
         }
 
         /** Returns the updates for the caller to add to a log record with this {@code writeId}. */
-        public List<Mutation> joinRecord(WriteId writeId, Effects out) {
+        public List<Mutation> joinLogEntry(WriteId writeId, Effects out) {
             if (!mutations.isEmpty()) {
                 out.await(writeId, this);
             }

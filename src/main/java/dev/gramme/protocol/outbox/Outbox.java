@@ -63,9 +63,9 @@ public final class Outbox {
      *
      * @param writeId identifies the write of the record, so that consumers can wait until it is durable
      */
-    public List<Mutation> extend(WriteId writeId, List<Mutation> record, EventContext event) {
+    public List<Mutation> extend(WriteId writeId, List<Mutation> logEntry, EventContext event) {
         List<Mutation> entries = new ArrayList<>();
-        for (Mutation mutation : record) {
+        for (Mutation mutation : logEntry) {
             if (mutation instanceof Mutation.SetState set) {
                 addEntries(set, writeId, entries, event);
             } else if (mutation instanceof Mutation.DropHint hint) {
@@ -73,8 +73,8 @@ public final class Outbox {
             }
         }
         return entries.isEmpty()
-                ? record
-                : Stream.concat(record.stream(), entries.stream()).toList();
+                ? logEntry
+                : Stream.concat(logEntry.stream(), entries.stream()).toList();
     }
 
     private void addEntries(Mutation.SetState set, WriteId writeId, List<Mutation> entries, EventContext event) {

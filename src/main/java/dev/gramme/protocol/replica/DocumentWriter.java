@@ -61,7 +61,7 @@ final class DocumentWriter {
             DocumentState.Attempt found = earlierAttempt(command, document);
             earlier = found == null ? earlier : found;
             if (found == null
-                    && command.options().copy() != RequestOptions.Copy.REMINDER
+                    && command.options().duplicate() != RequestOptions.Duplicate.REMINDER
                     && keys.add(command.action().idempotencyKey())) {
                 refuseIfLate(command, document, before, event.now());
                 fresh.add(minter.withRequestTime(command, bucket, event.now()));
@@ -105,7 +105,7 @@ final class DocumentWriter {
         Version version = new Version(dot, time, content);
         CausalContext replaced = document.replacedBy(fresh.getFirst().action(), seen, expiredMillis);
         VersionSet written = rememberingResent(before, commands, document, event)
-                .rememberingResent(document.mergedCopies())
+                .rememberingResent(document.mergedDuplicates())
                 .put(replaced, version);
         VersionSet after = rememberingResent(written, commands, changed, event);
         decoded.add(version, changed);
@@ -181,7 +181,7 @@ final class DocumentWriter {
     private static void refuseIfLate(PutCommand command, DocumentState document, VersionSet before, Now now) {
         if (command.options().attempt() instanceof AttemptTimes attempt) {
             long forgottenTime = Math.min(document.forgottenTime(), before.latestTime());
-            attempt.objectionToChange(forgottenTime, now.wallMillis()).ifPresent(late -> {
+            attempt.rejectionOfChange(forgottenTime, now.wallMillis()).ifPresent(late -> {
                 throw new RefusedChangeException(Failure.LATE_ATTEMPT, late.reason());
             });
         }

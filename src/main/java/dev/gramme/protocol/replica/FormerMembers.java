@@ -19,18 +19,18 @@ import java.util.concurrent.TimeUnit;
 final class FormerMembers {
     private static final long REMEMBERED_NANOS = TimeUnit.MILLISECONDS.toNanos(HybridLogicalClock.MAX_DRIFT_MILLIS);
 
-    private record Farewell(CausalContext last, long atNanos) {}
+    private record LastContext(CausalContext last, long atNanos) {}
 
-    private final SortedMap<NodeId, Farewell> farewells = new TreeMap<>();
+    private final SortedMap<NodeId, LastContext> farewells = new TreeMap<>();
 
     void left(NodeId node, CausalContext last, long nowNanos) {
-        Farewell before = farewells.get(node);
-        farewells.put(node, new Farewell(before == null ? last : last.join(before.last), nowNanos));
+        LastContext before = farewells.get(node);
+        farewells.put(node, new LastContext(before == null ? last : last.join(before.last), nowNanos));
     }
 
     CausalContext lastDots(long nowNanos) {
-        Collection<Farewell> all = farewells.values();
-        all.removeIf(farewell -> nowNanos - farewell.atNanos > REMEMBERED_NANOS);
-        return all.stream().map(Farewell::last).reduce(CausalContext.EMPTY, CausalContext::join);
+        Collection<LastContext> all = farewells.values();
+        all.removeIf(last -> nowNanos - last.atNanos > REMEMBERED_NANOS);
+        return all.stream().map(LastContext::last).reduce(CausalContext.EMPTY, CausalContext::join);
     }
 }

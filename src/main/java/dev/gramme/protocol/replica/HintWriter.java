@@ -50,11 +50,11 @@ final class HintWriter {
             return pointer ? VersionSet.EMPTY : state;
         }
         if (!existing.isEmpty()) {
-            return StrayWrites.mergeHints(existing, state).applyPolicy(policy);
+            return UnorderedWrites.mergeHints(existing, state).applyPolicy(policy);
         }
         return pointer
                 ? VersionSet.EMPTY
-                : StrayWrites.mergeHints(stateView.owned(partition, key), state).applyPolicy(policy);
+                : UnorderedWrites.mergeHints(stateView.owned(partition, key), state).applyPolicy(policy);
     }
 
     /** Returns the mutation that stores the {@link #hint}. */
@@ -115,7 +115,7 @@ final class HintWriter {
                 Mutation.SetState merged =
                         new Mutation.SetState(partition, key, stateMerger.absorb(held, key, state, event));
                 mutations.add(merged);
-                mutations.addAll(StrayWrites.save(self, merged, List.of(held, state), clusterState, out));
+                mutations.addAll(UnorderedWrites.save(self, merged, List.of(held, state), clusterState, out));
             }
         }
         mutations.add(new Mutation.DropHint(partition, key, owner));

@@ -98,7 +98,7 @@ public final class PartitionWriter {
             VersionSet owned = stateView.owned(partition, key);
             VersionSet merged = stateMerger.absorb(owned, key, entry.state(), new EventContext(clusterState, now, out));
             Mutation.SetState change = new Mutation.SetState(partition, key, merged);
-            mutations.addAll(StrayWrites.save(self, change, List.of(owned, entry.state()), clusterState, out));
+            mutations.addAll(UnorderedWrites.save(self, change, List.of(owned, entry.state()), clusterState, out));
             if (owned.equals(merged) && stateView.isStored(key, null)) {
                 waitFor(key, null);
             } else {

@@ -231,13 +231,13 @@ public final class PendingStateView {
     }
 
     /** Names the present moment for {@link #isDurableSince}. */
-    long mark() {
+    long sequence() {
         return endedWrites;
     }
 
     /** Whether the key's state was durable at {@code mark}, and has not been written since. May wrongly say no. */
-    boolean isDurableSince(long mark, Key key) {
-        return lastEnded[slotOf(key)] <= mark && pendingWrite(key, null) == null && isStored(key, null);
+    boolean isDurableSince(long sequence, Key key) {
+        return lastEnded[slotOf(key)] <= sequence && pendingWrite(key, null) == null && isStored(key, null);
     }
 
     private static int slotOf(Key key) {

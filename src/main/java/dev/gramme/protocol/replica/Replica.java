@@ -62,7 +62,7 @@ public final class Replica implements LocalReplica {
     private final StateMerger stateMerger;
     private final HintWriter hints;
     private final HintFences hintFences = new HintFences();
-    private final CurrentRunDots currentRunDots = new CurrentRunDots();
+    private final CurrentBootDots currentBootDots = new CurrentBootDots();
     private final VersionMinter minter;
     private final VersionWriter versionWriter;
     private final ListResponder listResponder;
@@ -82,7 +82,7 @@ public final class Replica implements LocalReplica {
         HybridLogicalClock clock = new HybridLogicalClock();
         this.stateMerger = new StateMerger(dots, clock);
         this.hints = new HintWriter(self, stateView, stateMerger, hintFences);
-        this.minter = new VersionMinter(dots, clock, currentRunDots);
+        this.minter = new VersionMinter(dots, clock, currentBootDots);
         this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter, new DocumentWriter(minter));
         this.listResponder = new ListResponder(self, store, stateView, dots, incompletePartitions, sortedViews);
     }
@@ -113,12 +113,12 @@ public final class Replica implements LocalReplica {
 
     /** The keys for which this replica has created a version in this run. */
     public MintedKeys mintedKeys() {
-        return currentRunDots.keys();
+        return currentBootDots.keys();
     }
 
     /** Returns the part of {@code state} that this replica created in this run. */
-    public VersionSet mintedInThisRun(VersionSet state) {
-        return state.restrictedTo(currentRunDots::contains);
+    public VersionSet mintedInThisBoot(VersionSet state) {
+        return state.restrictedTo(currentBootDots::contains);
     }
 
     /** Whether the state that this node holds of the key as an owner is on its disk. */
@@ -354,19 +354,19 @@ public final class Replica implements LocalReplica {
         VersionSet owned = stateView.owned(partition, key);
         VersionSet merged = stateMerger.absorb(owned, key, state, event);
         Mutation.SetState change = new Mutation.SetState(partition, key, merged);
-        List<Mutation> strays = StrayWrites.save(self, change, List.of(owned, state), event.cluster(), out);
+        List<Mutation> strays = UnorderedWrites.save(self, change, List.of(owned, state), event.cluster(), out);
         // Nothing is new. The caller must still wait if an earlier write of this state is not durable yet.
         if (owned.equals(merged) && pointer == null && strays.isEmpty() && stateView.isStored(key, null)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
             return stateView.pendingWrite(key, null);
         }
-        List<Mutation> record = new ArrayList<>(strays);
+        List<Mutation> logEntry = new ArrayList<>(strays);
         StateDelta logged = delta != null && merged.equals(state) ? delta : StateDeltas.ofDocument(owned, merged);
-        record.add(new Mutation.SetState(partition, key, merged, logged));
+        logEntry.add(new Mutation.SetState(partition, key, merged, logged));
         if (pointer != null) {
-            record.add(pointer);
+            logEntry.add(pointer);
         }
-        return stateView.write(record, out);
+        return stateView.write(logEntry, out);
     }
 
     /** Merges what a read has found, unless tombstones were purged meanwhile. The client has its answer already. */

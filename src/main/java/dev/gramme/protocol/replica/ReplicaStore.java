@@ -195,7 +195,7 @@ public interface ReplicaStore {
 
     UnreadableFiles unreadableFiles();
 
-    BulkStore bulk();
+    FileTransferStore bulk();
 
     /** Whether the disk accepts writes now. */
     boolean isWritable();

@@ -1,6 +1,6 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
@@ -30,7 +30,7 @@ final class SiblingLimits {
      *
      * @param replaced the causal context that covers the siblings which the put replaces
      */
-    static Optional<Objection> objection(
+    static Optional<Rejection> rejection(
             VersionSet before, CausalContext replaced, Content content, ConflictPolicy policy) {
         if (before.siblings().isEmpty() || policy == ConflictPolicy.LAST_WRITE_WINS) {
             return Optional.empty();
@@ -44,10 +44,10 @@ final class SiblingLimits {
             }
         }
         if (siblings > MAX_SIBLINGS && siblings >= before.siblings().size()) {
-            return Objection.of("the key would have " + siblings + " siblings; the limit is " + MAX_SIBLINGS);
+            return Rejection.of("the key would have " + siblings + " siblings; the limit is " + MAX_SIBLINGS);
         }
         if (siblings > 1 && bytes > MAX_STATE_BYTES && bytes >= StateCodec.sizeHint(before)) {
-            return Objection.of(
+            return Rejection.of(
                     "the key's siblings would take " + bytes + " bytes together; the limit is " + MAX_STATE_BYTES);
         }
         return Optional.empty();

@@ -214,11 +214,11 @@ public final class SortedViews {
     }
 
     /** Must be called with each log record of the loop, in the event that writes it. */
-    public void written(List<Mutation> record, long wallMillis) {
+    public void written(List<Mutation> logEntry, long wallMillis) {
         if (byUse.isEmpty()) {
             return;
         }
-        for (Mutation mutation : record) {
+        for (Mutation mutation : logEntry) {
             if (mutation instanceof Mutation.SetState set && set.key().isRecord()) {
                 for (Kept kept :
                         viewsOf(new PartitionKey(set.key().bucket(), set.key().name()))) {

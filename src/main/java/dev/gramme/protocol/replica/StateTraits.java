@@ -9,7 +9,7 @@ import dev.gramme.model.version.VersionSet;
 import java.util.BitSet;
 
 /**
- * Sums up many states, so that the receiver of a bulk copy can {@linkplain BulkStore.Filter#keepsAll accept them}
+ * Sums up many states, so that the receiver of a bulk copy can {@linkplain FileTransferStore.Filter#keepsAll accept them}
  * without reading them. Large runs store it, since format 17 of the data directory. Not thread-safe.
  */
 public final class StateTraits {

@@ -33,7 +33,7 @@ final class SteadyPage {
     private final PendingStateView stateView;
     private final IncompletePartitions incompletePartitions;
     private final Topology topology;
-    private final long mark;
+    private final long sequence;
     private final int generation;
     private final boolean couldVote;
 
@@ -49,7 +49,7 @@ final class SteadyPage {
         this.stateView = stateView;
         this.incompletePartitions = incompletePartitions;
         this.topology = cluster.view().topology();
-        this.mark = stateView.mark();
+        this.sequence = stateView.sequence();
         this.generation = store.generation(partition);
         this.couldVote = mayVote(cluster);
     }
@@ -69,7 +69,7 @@ final class SteadyPage {
             boolean votes = couldVote && mayVote(cluster) && store.generation(partition) == generation;
             List<KeyPage.ListedKey> keys = page.keys().stream()
                     .map(key ->
-                            votes && isSmall(key) && stateView.isDurableSince(mark, keyOf(key)) ? key : key.nameOnly())
+                            votes && isSmall(key) && stateView.isDurableSince(sequence, keyOf(key)) ? key : key.nameOnly())
                     .toList();
             return new ListReply.Keys(listed.id(), listed.status(), new KeyPage(keys, page.last()), listed.fence());
         } catch (StoreBrokenException alreadyReported) {

@@ -30,12 +30,12 @@ final class VersionMinter {
 
     private final DotSource dots;
     private final HybridLogicalClock clock;
-    private final CurrentRunDots currentRunDots;
+    private final CurrentBootDots currentBootDots;
 
-    VersionMinter(DotSource dots, HybridLogicalClock clock, CurrentRunDots currentRunDots) {
+    VersionMinter(DotSource dots, HybridLogicalClock clock, CurrentBootDots currentBootDots) {
         this.dots = dots;
         this.clock = clock;
-        this.currentRunDots = currentRunDots;
+        this.currentBootDots = currentBootDots;
     }
 
     /**
@@ -78,8 +78,8 @@ final class VersionMinter {
             renew(owned, out);
         }
         Dot dot = owned ? dots.mint() : dots.mintForHint();
-        currentRunDots.minted(dot);
-        currentRunDots.keys().add(command.key());
+        currentBootDots.minted(dot);
+        currentBootDots.keys().add(command.key());
         return dot;
     }
 

@@ -11,7 +11,7 @@ import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -77,7 +77,7 @@ final class VersionWriter {
         boolean isMerged = event.cluster().policy(command.key()) == ConflictPolicy.MERGE;
         // A reminder only says that another coordinator was sent this put too, and must never make a version. If the
         // key no longer knows the first copy, the put below would write it again, so refuse.
-        if (command.options().copy() == RequestOptions.Copy.REMINDER
+        if (command.options().duplicate() == RequestOptions.Duplicate.REMINDER
                 && !isMerged
                 && retried(command, held(target)) == null) {
             return new WriteResult.Refused(Failure.LATE_ATTEMPT, "the key has forgotten this write");
@@ -109,8 +109,8 @@ final class VersionWriter {
         }
         NewState made = retried(command, before);
         if (made == null) {
-            Optional<Objection> late = Optional.ofNullable(command.options().attempt())
-                    .flatMap(attempt -> attempt.objection(
+            Optional<Rejection> late = Optional.ofNullable(command.options().attempt())
+                    .flatMap(attempt -> attempt.rejection(
                             before,
                             policy,
                             event.cluster().retryWindow(),
@@ -120,10 +120,10 @@ final class VersionWriter {
             }
             CausalContext replaces =
                     policy == ConflictPolicy.SIBLINGS ? withExpired(command, before, event.now()) : command.seen();
-            Optional<Objection> objection = SiblingLimits.objection(before, replaces, content, policy);
-            if (objection.isPresent()) {
+            Optional<Rejection> rejection = SiblingLimits.rejection(before, replaces, content, policy);
+            if (rejection.isPresent()) {
                 return new WriteResult.Refused(
-                        Failure.TOO_MANY_SIBLINGS, objection.get().reason());
+                        Failure.TOO_MANY_SIBLINGS, rejection.get().reason());
             }
             made = create(command, content, bucket, before, replaces, target.isOwned(), event);
         } else {

@@ -28,7 +28,7 @@ import dev.gramme.protocol.replica.DiskReserve;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.PendingStateView;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.protocol.replica.UnorderedWrites;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,7 @@ public final class Acceptor {
      * @param writeId of the write to wait for; null if the vote is durable already
      * @param delta from this node's previous state to the one that it writes; null if there is none
      */
-    public record Cast(
+    public record CastVote(
             Vote vote, @Nullable WriteId writeId, @Nullable StateDelta delta) {}
 
     /** A node that waits for a vote, which must be durable first. */
@@ -128,7 +128,7 @@ public final class Acceptor {
 
     /** Votes on the request of another node, and sends the vote once it is durable. */
     public void answer(NodeId from, VoteRequest request, EventContext event) {
-        Cast cast = vote(from, request, event);
+        CastVote cast = vote(from, request, event);
         WriteId writeId = cast.writeId();
         if (writeId == null) {
             event.out().send(from, cast.vote());
@@ -140,9 +140,9 @@ public final class Acceptor {
 
     /**
      * Votes on a request of {@code from}, which may be this node. It starts the write of the new state, but sends
-     * nothing: the caller must wait for {@link Cast#writeId} before it sends or counts the vote.
+     * nothing: the caller must wait for {@link CastVote#writeId} before it sends or counts the vote.
      */
-    public Cast vote(NodeId from, VoteRequest request, EventContext event) {
+    public CastVote vote(NodeId from, VoteRequest request, EventContext event) {
         ClusterState cluster = event.cluster();
         int partition = cluster.partitionOf(request.key());
         if (!mayVote(from, request, partition, cluster)) {
@@ -171,11 +171,11 @@ public final class Acceptor {
         Ballot ballot = ballotOf(request);
         // Lamport 2001, 2.2, P1a: an acceptor takes part in a ballot only if it has promised no higher one.
         if (!(request instanceof VoteRequest.Look) && lowest.isAbove(ballot)) {
-            return new Cast(Vote.outbid(request.id(), lowest), null, null);
+            return new CastVote(Vote.outbid(request.id(), lowest), null, null);
         }
         VersionSet after = stateAfter(request, held);
         if (after == null) {
-            return new Cast(Vote.withoutBase(request.id(), ballot), null, null);
+            return new CastVote(Vote.withoutBase(request.id(), ballot), null, null);
         }
         return lacksHistory(from, request, after, cluster)
                 ? abstain(request, ReplicaStatus.NOT_OWNER)
@@ -240,7 +240,7 @@ public final class Acceptor {
     }
 
     /** Stores the state after the vote, unless it is stored already, and returns the vote. */
-    private Cast grant(
+    private CastVote grant(
             VoteRequest request,
             ReplicaStatus status,
             int partition,
@@ -266,10 +266,10 @@ public final class Acceptor {
                         : StateDeltas.between(held, after);
             }
             Mutation.SetState voted = new Mutation.SetState(partition, key, after, delta);
-            List<Mutation> record =
-                    new ArrayList<>(StrayWrites.save(self, voted, List.of(held), event.cluster(), event.out()));
-            record.add(voted);
-            writeId = stateView.write(record, event.out());
+            List<Mutation> logEntry =
+                    new ArrayList<>(UnorderedWrites.save(self, voted, List.of(held), event.cluster(), event.out()));
+            logEntry.add(voted);
+            writeId = stateView.write(logEntry, event.out());
         } else {
             return abstain(request, ReplicaStatus.STORAGE_FULL);
         }
@@ -281,7 +281,7 @@ public final class Acceptor {
         };
         // The vote carries the state only if the asker lacks it. A read that names a digest needs only a yes or no.
         boolean isWanted = !isKnown && !(request instanceof VoteRequest.Look look && look.knownDigest() != 0);
-        return new Cast(
+        return new CastVote(
                 new Vote(request.id(), status, true, ballotOf(request), isKnown, isWanted ? after : VersionSet.EMPTY),
                 writeId,
                 delta);
@@ -297,7 +297,7 @@ public final class Acceptor {
         return knownDigest != 0 && knownDigest == StateDigest.of(state);
     }
 
-    private static Cast abstain(VoteRequest request, ReplicaStatus why) {
-        return new Cast(Vote.abstention(request.id(), why), null, null);
+    private static CastVote abstain(VoteRequest request, ReplicaStatus why) {
+        return new CastVote(Vote.abstention(request.id(), why), null, null);
     }
 }

@@ -27,12 +27,12 @@ final class LaggingOwners {
     /** Bounds the states in flight. Anti-entropy repairs the keys that find no room. */
     private static final long MAX_BYTES = 8 << 20;
 
-    private record Copy(Key key, NodeId owner) {}
+    private record ReplicaId(Key key, NodeId owner) {}
 
     private final Acceptor acceptor;
 
     /** Used only for lookups. */
-    private final Map<Copy, CatchUp> inFlight = new HashMap<>();
+    private final Map<ReplicaId, CatchUp> inFlight = new HashMap<>();
 
     private long bytes;
 
@@ -42,7 +42,7 @@ final class LaggingOwners {
 
     /** Whether the state with this ballot, or a later one, is on its way to the owner. */
     boolean isSending(Key key, NodeId owner, Ballot ballot) {
-        return inFlight.get(new Copy(key, owner)) instanceof CatchUp running && !ballot.isAbove(running.sent);
+        return inFlight.get(new ReplicaId(key, owner)) instanceof CatchUp running && !ballot.isAbove(running.sent);
     }
 
     /**
@@ -50,8 +50,8 @@ final class LaggingOwners {
      * a state is on its way to it already.
      */
     void missed(Key key, NodeId owner, Ballot ballot, EventContext event, CoordinatorContext context) {
-        Copy copy = new Copy(key, owner);
-        if (inFlight.get(copy) instanceof CatchUp running) {
+        ReplicaId replica = new ReplicaId(key, owner);
+        if (inFlight.get(replica) instanceof CatchUp running) {
             running.missed = running.missed.max(ballot);
             return;
         }
@@ -63,8 +63,8 @@ final class LaggingOwners {
         // If another node has prepared or proposed since, this node's state is no longer its own latest proposal, and
         // it sends nothing. Otherwise it merely repeats an Accept, which is always safe.
         if (bytes < MAX_BYTES && acceptor.leads(own)) {
-            CatchUp catchUp = new CatchUp(copy, own, event, context);
-            inFlight.put(copy, catchUp);
+            CatchUp catchUp = new CatchUp(replica, own, event, context);
+            inFlight.put(replica, catchUp);
             bytes += catchUp.sizeBytes;
             context.operations().add(catchUp);
             event.out().send(owner, new VoteRequest.Accept(catchUp.id, key, ring, own));
@@ -74,7 +74,7 @@ final class LaggingOwners {
 
     /** Waits for the vote on one whole state. */
     private final class CatchUp extends Operation {
-        private final Copy copy;
+        private final ReplicaId replica;
         private final Ballot sent;
         private final int sizeBytes;
         private final CoordinatorContext context;
@@ -87,13 +87,13 @@ final class LaggingOwners {
         private long endNanos;
         private boolean over;
 
-        CatchUp(Copy copy, VersionSet state, EventContext event, CoordinatorContext context) {
-            super(copy.key, event.cluster().partitionOf(copy.key), event);
-            this.copy = copy;
+        CatchUp(ReplicaId replica, VersionSet state, EventContext event, CoordinatorContext context) {
+            super(replica.key, event.cluster().partitionOf(replica.key), event);
+            this.replica = replica;
             this.sent = Register.of(state).accepted();
             this.sizeBytes = StateCodec.sizeHint(state);
             this.context = context;
-            progressed(copy.owner, event);
+            progressed(replica.owner, event);
         }
 
         @Override
@@ -117,11 +117,11 @@ final class LaggingOwners {
 
         private void end(EventContext event) {
             over = true;
-            inFlight.remove(copy);
+            inFlight.remove(replica);
             bytes -= sizeBytes;
             // The owner has missed a later delta while this state was in flight, so it is still behind.
             if (missed.isAbove(sent)) {
-                missed(copy.key, copy.owner, missed, event, context);
+                missed(replica.key, replica.owner, missed, event, context);
             }
         }
 

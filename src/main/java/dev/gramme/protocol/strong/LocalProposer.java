@@ -311,7 +311,7 @@ public final class LocalProposer implements Proposer {
         if (majority.isReachedBy(view::mayStore) || request.freesSpace()) {
             return null;
         }
-        return new PutOutcome.Failed(Failure.STORAGE_FULL, majority.lacking(owner -> {
+        return new PutOutcome.Failed(Failure.STORAGE_FULL, majority.incomplete(owner -> {
             if (!view.mayAnswer(owner)) {
                 return "can't be reached";
             }
@@ -325,7 +325,7 @@ public final class LocalProposer implements Proposer {
         ClusterView view = event.cluster().view();
         return new PutOutcome.Failed(
                 Failure.UNAVAILABLE,
-                Majority.of(view, partition).lacking(owner -> view.mayAnswer(owner) ? null : "can't be reached"));
+                Majority.of(view, partition).incomplete(owner -> view.mayAnswer(owner) ? null : "can't be reached"));
     }
 
     /** Refuses a command because this node can't vote on it. */

@@ -77,7 +77,7 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
      *
      * @param trouble says why an owner does not count; null if it does
      */
-    String lacking(Function<NodeId, @Nullable String> trouble) {
+    String incomplete(Function<NodeId, @Nullable String> trouble) {
         StringJoiner reasons = new StringJoiner(", ");
         for (NodeId owner : owners()) {
             String reason = trouble.apply(owner);

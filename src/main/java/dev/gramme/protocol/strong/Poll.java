@@ -210,6 +210,6 @@ final class Poll {
 
     PutOutcome.Failed whyLost() {
         return new PutOutcome.Failed(
-                isOnlyFull ? Failure.STORAGE_FULL : Failure.UNAVAILABLE, majority.lacking(refusing::get));
+                isOnlyFull ? Failure.STORAGE_FULL : Failure.UNAVAILABLE, majority.incomplete(refusing::get));
     }
 }

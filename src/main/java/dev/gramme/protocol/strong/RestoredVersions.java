@@ -34,7 +34,7 @@ public final class RestoredVersions {
      * The size of the mark that a restored version has in place of its idempotency key: a zero byte, with which no
      * client's key can begin, and the time of the write.
      */
-    private static final int MARK_BYTES = 1 + Long.BYTES;
+    private static final int MARKER_BYTES = 1 + Long.BYTES;
 
     private RestoredVersions() {}
 
@@ -99,13 +99,13 @@ public final class RestoredVersions {
 
     /** Returns the backup's version as the successor of the current one. It keeps its dot, and so its ETag. */
     static Version restored(Version backedUp, Version current) {
-        byte[] mark = ByteBuffer.allocate(MARK_BYTES)
+        byte[] marker = ByteBuffer.allocate(MARKER_BYTES)
                 .putLong(1, writtenTime(backedUp))
                 .array();
         return new Version(
                 backedUp.dot(),
                 Math.max(backedUp.time(), current.time() + 1),
-                backedUp.content().withIdempotencyKey(Bytes.of(mark)));
+                backedUp.content().withIdempotencyKey(Bytes.of(marker)));
     }
 
     /** Returns the content of a later tombstone that stands for {@code version}, and not for a write of its own. */
@@ -122,7 +122,7 @@ public final class RestoredVersions {
 
     private static boolean isRestored(Version version) {
         Bytes key = version.content().idempotencyKey();
-        return key.size() == MARK_BYTES && key.array()[0] == 0;
+        return key.size() == MARKER_BYTES && key.array()[0] == 0;
     }
 
     /** Returns the hybrid logical time at which a client wrote the version; 0 if none did. */

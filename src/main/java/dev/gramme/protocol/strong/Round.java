@@ -25,7 +25,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
-import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.protocol.replica.UnorderedWrites;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -230,13 +230,13 @@ final class Round extends Operation {
             return;
         }
         List<StrongCommand> taken = List.copyOf(commands.subList(0, outcomes.size()));
-        VersionSet proposal = StrayWrites.rememberingPlainPast(
+        VersionSet proposal = UnorderedWrites.rememberingPreConsensusHistory(
                 machine.proposal(ballot), latest, event.cluster().view());
         event.out().count(MetricEvent.STRONG_PROPOSED);
         VoteRequest accept = new VoteRequest.Accept(id, key, majority.ring(), proposal);
         boolean isPrepared = phase == Phase.PREPARING;
         Poll asked = new Poll(majority, accept, ballot, context.self(), proposal);
-        if (open(Phase.ACCEPTING, asked, event) instanceof Acceptor.Cast own) {
+        if (open(Phase.ACCEPTING, asked, event) instanceof Acceptor.CastVote own) {
             taken.forEach(StrongCommand::proposed);
             // Send a delta from the state that the other owners most likely hold. After a Prepare that is the latest
             // one among the promises, which may be later than this node's own.
@@ -250,9 +250,9 @@ final class Round extends Operation {
      *
      * @return null if this node has refused. The round has then paused or failed, and no other owner may be asked
      */
-    private Acceptor.@Nullable Cast open(Phase next, Poll asked, EventContext event) {
+    private Acceptor.@Nullable CastVote open(Phase next, Poll asked, EventContext event) {
         timers.allowTimeFor(asked.latest(), event);
-        Acceptor.Cast cast = acceptor.vote(context.self(), asked.request(), event);
+        Acceptor.CastVote cast = acceptor.vote(context.self(), asked.request(), event);
         Vote vote = cast.vote();
         if (vote.isOutbid()) {
             closePoll(Phase.PAUSED);

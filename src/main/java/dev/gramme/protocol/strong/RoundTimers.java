@@ -94,8 +94,8 @@ final class RoundTimers {
     /** Notes that the other owners are a majority, while this node's own vote is not durable yet. */
     void othersVoted(EventContext event) {
         if (resignNanos == NEVER) {
-            long patienceNanos = UsualLatency.PATIENCE_FACTOR * (event.nanos() - openedNanos);
-            resignNanos = openedNanos + Math.max(Hedging.MIN_PATIENCE_NANOS, patienceNanos);
+            long timeoutNanos = UsualLatency.HEDGE_DELAY_FACTOR * (event.nanos() - openedNanos);
+            resignNanos = openedNanos + Math.max(Hedging.MIN_HEDGE_DELAY_NANOS, timeoutNanos);
         }
     }
 
@@ -109,7 +109,7 @@ final class RoundTimers {
 
     /** Sets the timer again, for the commands that join the round later. */
     void scheduleResign(EventContext event) {
-        resignNanos = event.nanos() + Hedging.MIN_PATIENCE_NANOS;
+        resignNanos = event.nanos() + Hedging.MIN_HEDGE_DELAY_NANOS;
     }
 
     boolean isRepeatDue(EventContext event) {

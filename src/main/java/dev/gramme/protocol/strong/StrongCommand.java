@@ -42,7 +42,7 @@ final class StrongCommand extends Operation {
      * A lock request waits for another transaction's lock only until then. If it took longer, its sender would turn to
      * a second proposer. All other commands wait for a lock until their deadlines.
      */
-    private final long patientUntilNanos;
+    private final long waitsUntilNanos;
 
     /**
      * When a parked command tries again; {@code NEVER} exactly if it is not parked. It needs a timer because the
@@ -91,13 +91,13 @@ final class StrongCommand extends Operation {
         this.proposer = proposer;
         this.arrivedNanos = event.nanos();
         this.dateMillis = dated == null ? event.now().wallMillis() : dateOf(dated, request.replyTarget(), event);
-        this.patientUntilNanos = event.nanosIn(waitMillis());
+        this.waitsUntilNanos = event.nanosIn(waitMillis());
         // If the bucket's history is behind, the write may wait for it. That must end while the write is still fresh,
         // because a busy key does not apply one that it may have forgotten.
         this.waitsForHistoryUntilNanos = Math.min(
                 event.nanosIn(event.cluster().retryWindow().freshMillis() * 4L / 5),
                 event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
-        this.reportNanos = patientUntilNanos;
+        this.reportNanos = waitsUntilNanos;
         this.beganNanos = request.deadlineNanos() - request.options().timeoutMillis() * EventContext.NANOS_PER_MILLI;
         this.mayMoveAtOnce =
                 request.replyTarget() instanceof ReplyTarget.Peer sender ? sender.isOffer() : !mayHaveActed;
@@ -131,7 +131,7 @@ final class StrongCommand extends Operation {
     }
 
     private boolean waitsForLock(EventContext event) {
-        return !(request.action() instanceof Action.Lock lock) || (lock.waits() && event.nanos() < patientUntilNanos);
+        return !(request.action() instanceof Action.Lock lock) || (lock.waits() && event.nanos() < waitsUntilNanos);
     }
 
     private void park(EventContext event) {

@@ -15,7 +15,7 @@ import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
@@ -103,9 +103,9 @@ public final class StrongKeyMachine {
         if (latest.register() != null && Register.hasPlainValue(latest)) {
             // The key's value was written by a node that took the bucket for a plain one, and this proposal adopts it.
             // A history must show that write like any other, so record it as a change from no value.
-            Version stray = current;
+            Version unordered = current;
             current = versionOf(VersionSet.EMPTY);
-            change(stray, /* isExpiry= */ false);
+            change(unordered, /* isExpiry= */ false);
         }
         deleteIfExpired();
     }
@@ -334,13 +334,13 @@ public final class StrongKeyMachine {
                             + window.strongSeconds()
                             + " seconds, which is the limit: spread them over several keys");
         }
-        Optional<Objection> objection = preconditions.objection(current, command.seen());
-        if (objection.isPresent()) {
+        Optional<Rejection> rejection = preconditions.rejection(current, command.seen());
+        if (rejection.isPresent()) {
             return refuse(
                     command,
                     proposed,
                     new RefusedChangeException(
-                            Failure.CONDITION_FAILED, objection.get().reason()));
+                            Failure.CONDITION_FAILED, rejection.get().reason()));
         }
         try {
             return write.get();

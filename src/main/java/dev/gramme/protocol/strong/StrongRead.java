@@ -156,7 +156,7 @@ final class StrongRead extends Operation {
      */
     private boolean readOwnState(EventContext event) {
         NodeId self = context.self();
-        Acceptor.Cast cast = acceptor.vote(self, lookRequest(), event);
+        Acceptor.CastVote cast = acceptor.vote(self, lookRequest(), event);
         own = cast.vote().state();
         if (!cast.vote().isGranted() || proposer.versionAtRest(own, event.now().wallMillis()) == null) {
             return false;
@@ -300,7 +300,7 @@ final class StrongRead extends Operation {
             return;
         }
         NodeId silent = waiting.getLast();
-        boolean isOverdue = event.nanos() - beganNanos >= Hedging.MIN_PATIENCE_NANOS;
+        boolean isOverdue = event.nanos() - beganNanos >= Hedging.MIN_HEDGE_DELAY_NANOS;
         if (isOverdue && (hasDissent || silent.equals(context.self())) && !isOvertaken) {
             // The read is stuck on one silent owner, because the others disagree or because it is this node. On a busy
             // key that happens to many reads, whose hedges would use up the budget. So count the owner as overtaken:
@@ -339,7 +339,7 @@ final class StrongRead extends Operation {
         int farMillis = waiting.isEmpty() ? 0 : event.cluster().sites().extraMillis(waiting.getLast());
         hedgeNanos = event.nanosIn(farMillis)
                 + context.hedging()
-                        .patienceNanos(RequestKind.READ, context.limits().hedgeCapMillis());
+                        .hedgeDelayNanos(RequestKind.READ, context.limits().hedgeCapMillis());
     }
 
     @Override

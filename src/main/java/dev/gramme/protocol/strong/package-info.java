@@ -65,7 +65,7 @@
  * <h2>Members that have missed a change of the bucket</h2>
  *
  * <p>A member may not have heard that a bucket has become strong. The others refuse its plain writes, and one that it
- * stores alone is a {@linkplain dev.gramme.protocol.replica.StrayWrites stray write}. A member may also have missed the
+ * stores alone is a {@linkplain dev.gramme.protocol.replica.UnorderedWrites stray write}. A member may also have missed the
  * beginning of a <em>history</em>, the change stream with every write to a bucket. {@link HistoryLeases} keep it from
  * proposing writes that the stream would lack.
  *

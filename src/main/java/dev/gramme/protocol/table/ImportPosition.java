@@ -1,6 +1,6 @@
 package dev.gramme.protocol.table;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,49 +14,49 @@ import org.jspecify.annotations.Nullable;
  * delete.
  *
  * @param export the last export whose import was begun
- * @param recordsDone how many of its records (items or changes), from the first, are certainly applied
+ * @param entriesDone how many of its records (items or changes), from the first, are certainly applied
  */
-public record ImportPosition(Export export, long recordsDone) {
+public record ImportPosition(Export export, long entriesDone) {
     /**
      * @param source the id of the table in DynamoDB
      * @param from where the window begins; null for a full export
      * @param to the moment whose state the export gives
      */
-    public record Export(String id, String source, @Nullable Instant from, Instant to, long records) {}
+    public record Export(String id, String source, @Nullable Instant from, Instant to, long entries) {}
 
     /** Returns why a table without a position can't take this export; empty if it can. */
-    public static Optional<Objection> objectionToFirst(Export next, boolean isTableEmpty) {
+    public static Optional<Rejection> rejectionOfFirst(Export next, boolean isTableEmpty) {
         if (next.from != null) {
-            return Objection.of(
+            return Rejection.of(
                     "it is incremental, and no full export has been imported. Import the full export first");
         }
         return isTableEmpty
                 ? Optional.empty()
-                : Objection.of("the table has items already, which a full export would not remove. Use a new table");
+                : Rejection.of("the table has items already, which a full export would not remove. Use a new table");
     }
 
     /** Returns why this export can't come next; empty if it can, or if it continues this one. */
-    public Optional<Objection> objectionTo(Export next) {
+    public Optional<Rejection> rejectionOf(Export next) {
         if (next.equals(export)) {
             return Optional.empty();
         }
         if (!next.source.equals(export.source)) {
-            return Objection.of("it is of another table in DynamoDB than the earlier exports");
+            return Rejection.of("it is of another table in DynamoDB than the earlier exports");
         }
-        if (recordsDone < export.records) {
-            return Objection.of("the import of " + export.id + " is unfinished. Run that one again first");
+        if (entriesDone < export.entries) {
+            return Rejection.of("the import of " + export.id + " is unfinished. Run that one again first");
         }
         if (export.to.equals(next.from)) {
             return Optional.empty();
         }
         String remedy = ". The next one must be incremental, with the ExportFromTime " + export.to;
         if (next.from == null) {
-            return Objection.of("the table has a full export already" + remedy);
+            return Rejection.of("the table has a full export already" + remedy);
         }
         if (next.from.isAfter(export.to)) {
-            return Objection.of("it would leave a gap until " + next.from + remedy);
+            return Rejection.of("it would leave a gap until " + next.from + remedy);
         }
-        return Objection.of((next.to.isAfter(export.to)
+        return Rejection.of((next.to.isAfter(export.to)
                         ? "it overlaps the last one, and so may lack deletes"
                         : "the table is already past it")
                 + remedy);

@@ -113,10 +113,10 @@ final class FenceJournal {
                 out);
     }
 
-    private void write(List<Mutation> record, PendingWrite write, Effects out) {
+    private void write(List<Mutation> logEntry, PendingWrite write, Effects out) {
         pending.put(write.partition, write);
         out.await(
-                out.persist(record),
+                out.persist(logEntry),
                 (writeId, status, event) -> listener.writeEnded(write, status == ReplicaStatus.OK, event));
     }
 
@@ -218,11 +218,11 @@ final class FenceJournal {
      * of the fence instead. Until that promise is durable, the missed purge is judged again with each tick.
      */
     private boolean isWitnessed(int p, PurgeFence purgedFence, EventContext event) {
-        PurgeWitnesses.Verdict verdict = witnesses.judge(p, purgedFence, event);
-        if (verdict == PurgeWitnesses.Verdict.QUARANTINE) {
+        PurgeWitnesses.Decision decision = witnesses.judge(p, purgedFence, event);
+        if (decision == PurgeWitnesses.Decision.QUARANTINE) {
             return true;
         }
-        if (verdict == PurgeWitnesses.Verdict.KEEP && !isWriting(p) && purgeStore.isWritable()) {
+        if (decision == PurgeWitnesses.Decision.KEEP && !isWriting(p) && purgeStore.isWritable()) {
             witnesses.overruled(p, purgedFence);
             fences.promiseStarted(p, purgedFence, /* isInternal= */ false);
             write(
@@ -303,18 +303,18 @@ final class FenceJournal {
             return false;
         }
         boolean owns = topology.owns(self, p);
-        List<Mutation> record = new ArrayList<>(hints.mutations());
-        record.add(new Mutation.PromiseFence(p, purgedFence));
+        List<Mutation> logEntry = new ArrayList<>(hints.mutations());
+        logEntry.add(new Mutation.PromiseFence(p, purgedFence));
         if (holds) {
             // Only an owner takes over the purged fence; NONE leaves it as it is.
-            record.add(new Mutation.QuarantinePartition(p, owns ? purgedFence : PurgeFence.NONE));
-            record.addAll(minted);
+            logEntry.add(new Mutation.QuarantinePartition(p, owns ? purgedFence : PurgeFence.NONE));
+            logEntry.addAll(minted);
         } else if (owns) {
             // A purge without keys only raises the purged fence.
-            record.add(new Mutation.Purge(p, purgedFence, List.of()));
+            logEntry.add(new Mutation.Purge(p, purgedFence, List.of()));
         }
         fences.quarantining(p, purgedFence);
-        write(record, new PendingWrite(Kind.QUARANTINE, null, 0, p, purgedFence), event.out());
+        write(logEntry, new PendingWrite(Kind.QUARANTINE, null, 0, p, purgedFence), event.out());
         return true;
     }
 
@@ -360,12 +360,12 @@ final class FenceJournal {
         if (holds && !purgeStore.prepareQuarantine(p)) {
             return true;
         }
-        List<Mutation> record = new ArrayList<>(hints.mutations());
-        record.add(new Mutation.PromiseFence(p, fence));
+        List<Mutation> logEntry = new ArrayList<>(hints.mutations());
+        logEntry.add(new Mutation.PromiseFence(p, fence));
         if (holds) {
-            record.add(new Mutation.QuarantinePartition(p));
+            logEntry.add(new Mutation.QuarantinePartition(p));
         }
-        write(record, new PendingWrite(Kind.FIRST_PROMISE, null, 0, p, fence), out);
+        write(logEntry, new PendingWrite(Kind.FIRST_PROMISE, null, 0, p, fence), out);
         return true;
     }
 

@@ -207,7 +207,7 @@ final class PurgeRound {
         return switch (reply) {
             case PurgeReply.Keys keys -> step == Step.CONFIRMING && confirmed(from, keys);
             case PurgeReply.Done done -> step != Step.CONFIRMING && !isOver() && finished(from, done);
-            case PurgeReply.Testimony unrelated -> false;
+            case PurgeReply.PurgeStatus unrelated -> false;
         };
     }
 

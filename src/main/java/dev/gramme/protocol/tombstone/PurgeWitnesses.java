@@ -26,7 +26,7 @@ import java.util.TreeMap;
  */
 final class PurgeWitnesses {
 
-    enum Verdict {
+    enum Decision {
         QUARANTINE,
         /** Promise the fence, so that the owners can work together again, and keep the data. */
         KEEP,
@@ -77,7 +77,7 @@ final class PurgeWitnesses {
     }
 
     /**
-     * Notes that this node is about to promise the fence only because it {@linkplain Verdict#KEEP keeps} its data. Such
+     * Notes that this node is about to promise the fence only because it {@linkplain Decision#KEEP keeps} its data. Such
      * a promise is no evidence of the purge, so other nodes that ask are still told {@code MISSED}.
      */
     void overruled(int partition, PurgeFence fence) {
@@ -87,8 +87,8 @@ final class PurgeWitnesses {
                 (first, next) -> new Overruled(first.promised(), fence));
     }
 
-    PurgeReply.Testimony testify(PurgeRequest.Inquiry inquiry) {
-        return new PurgeReply.Testimony(inquiry.id(), knowledge(inquiry.partition(), inquiry.fence()));
+    PurgeReply.PurgeStatus testify(PurgeRequest.Inquiry inquiry) {
+        return new PurgeReply.PurgeStatus(inquiry.id(), knowledge(inquiry.partition(), inquiry.fence()));
     }
 
     private Knowledge knowledge(int partition, PurgeFence fence) {
@@ -105,17 +105,17 @@ final class PurgeWitnesses {
                 : Knowledge.PROMISED;
     }
 
-    void heard(NodeId from, PurgeReply.Testimony testimony) {
+    void heard(NodeId from, PurgeReply.PurgeStatus purgeStatus) {
         for (Inquiry inquiry : inquiries.values()) {
-            if (inquiry.request.id() == testimony.id()) {
-                inquiry.answers.put(from, testimony.knowledge());
+            if (inquiry.request.id() == purgeStatus.id()) {
+                inquiry.answers.put(from, purgeStatus.knowledge());
                 fences.observe(inquiry.request.partition(), /* fence= */ PurgeFence.NONE, inquiry.request.fence());
             }
         }
     }
 
     /** Decides about a missed purge, and asks the owners that have not answered yet. */
-    Verdict judge(int partition, PurgeFence fence, EventContext event) {
+    Decision judge(int partition, PurgeFence fence, EventContext event) {
         ClusterView view = event.cluster().view();
         Topology topology = view.topology();
         // Two cases need no witnesses. A node that is not a member, or is being removed by force, may really have been
@@ -123,7 +123,7 @@ final class PurgeWitnesses {
         if (!topology.settled().memberIds().contains(self)
                 || !view.serves(self)
                 || (!store.holds(partition) && !store.keepsHints(partition))) {
-            return Verdict.QUARANTINE;
+            return Decision.QUARANTINE;
         }
         Inquiry inquiry = inquiries.get(partition);
         if (inquiry == null || inquiry.request.fence().isOlderThan(fence)) {
@@ -139,17 +139,17 @@ final class PurgeWitnesses {
         if (Collections.frequency(answers, Knowledge.MISSED)
                         + (topology.settled().owns(self, partition) ? 1 : 0)
                 >= 2) {
-            return Verdict.KEEP;
+            return Decision.KEEP;
         }
         if (silent.stream().anyMatch(view::mayAnswer)) {
-            return Verdict.WAIT;
+            return Decision.WAIT;
         }
         if (answers.contains(Knowledge.CARRIED_OUT) || Collections.frequency(answers, Knowledge.PROMISED) >= 2) {
-            return Verdict.QUARANTINE;
+            return Decision.QUARANTINE;
         }
         // The answers do not confirm the purge, but an owner that is down still might. Wait for it, unless this copy
         // started empty: then it is unlikely to hold purged values, so keep it without waiting.
-        return silent.isEmpty() || startedEmpty.get(partition) ? Verdict.KEEP : Verdict.WAIT;
+        return silent.isEmpty() || startedEmpty.get(partition) ? Decision.KEEP : Decision.WAIT;
     }
 
     /**

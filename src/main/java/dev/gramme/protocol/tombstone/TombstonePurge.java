@@ -189,8 +189,8 @@ public final class TombstonePurge {
         run(event, () -> {
             if (reply instanceof PurgeReply.Keys keys) {
                 discovery.replied(from, keys, event.out());
-            } else if (reply instanceof PurgeReply.Testimony testimony) {
-                journal.witnesses().heard(from, testimony);
+            } else if (reply instanceof PurgeReply.PurgeStatus purgeStatus) {
+                journal.witnesses().heard(from, purgeStatus);
             }
             rounds.replied(from, reply, event);
         });

@@ -94,15 +94,15 @@ final class Heartbeats {
     }
 
     /** Whether some node, this one included, is at work on any attempt of the transaction. */
-    boolean coverRecord(Bytes transaction) {
+    boolean coverStatusKey(Bytes transaction) {
         return cover(transaction, attempt -> true);
     }
 
     /** Whether some node, this one included, is at work on this lock's attempt, or is recovering its transaction. */
     boolean cover(TransactionMessage.LockedKey locked) {
         KeyLock lock = locked.lock();
-        return TransactionRecord.isAt(locked.key())
-                ? coverRecord(lock.transaction())
+        return TransactionStatus.isAt(locked.key())
+                ? coverStatusKey(lock.transaction())
                 : cover(
                         lock.transaction(),
                         attempt -> attempt.dot() == null || lock.attempt().equals(attempt.dot()));

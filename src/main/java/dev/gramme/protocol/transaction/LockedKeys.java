@@ -38,7 +38,7 @@ final class LockedKeys {
     private static final int MAX_BYTES_AT_ONCE = 4 << 20;
 
     /** The outcomes for the client, and the record that makes them true. */
-    record Result(List<PutOutcome> outcomes, TransactionRecord record) {}
+    record Result(List<PutOutcome> outcomes, TransactionStatus status) {}
 
     /** @param lock the id of the lock, which its release must name, and which becomes the id of the new version */
     private record Held(Dot lock, LockedValue value) {}
@@ -139,7 +139,7 @@ final class LockedKeys {
     Result decide(Dot attempt) {
         Invariants.check(held.size() == inKeyOrder.size(), "a transaction decides only while it holds all its locks");
         List<PutOutcome> outcomes = new ArrayList<>();
-        List<TransactionRecord.Release> writes = new ArrayList<>();
+        List<TransactionStatus.Release> writes = new ArrayList<>();
         for (Transaction.Operation operation : transaction.operations()) {
             Held key = heldAt(operation.key());
             BucketProperties bucket = bucketOf(operation.key(), buckets);
@@ -147,13 +147,13 @@ final class LockedKeys {
             outcomes.add(decision.carryOut(operation.command()));
             Content after =
                     StrongKeyMachine.versionOf(decision.proposal(Ballot.NONE)).content();
-            writes.add(new TransactionRecord.Release(
+            writes.add(new TransactionStatus.Release(
                     operation.key(), new Action.Release(key.lock, operation.writes() ? after : null)));
         }
         boolean commits = new Transaction.Decided(outcomes).isCommitted();
         return new Result(
                 outcomes,
-                TransactionRecord.decided(
+                TransactionStatus.decided(
                         transaction.digest(),
                         attempt,
                         transaction.mayBeRepeated() ? outcomes : List.of(),
@@ -166,9 +166,9 @@ final class LockedKeys {
     }
 
     /** Returns the releases that drop all locks and write nothing. */
-    List<TransactionRecord.Release> drops() {
+    List<TransactionStatus.Release> drops() {
         return held.entrySet().stream()
-                .map(each -> TransactionRecord.Release.withoutWrite(each.getKey(), each.getValue().lock))
+                .map(each -> TransactionStatus.Release.withoutWrite(each.getKey(), each.getValue().lock))
                 .toList();
     }
 

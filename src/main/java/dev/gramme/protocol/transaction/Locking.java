@@ -18,7 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The growing phase of two-phase locking for one {@link TransactionRun}: locks all keys of an attempt, and then reads
+ * The growing phase of two-phase locking for one {@link TransactionJob}: locks all keys of an attempt, and then reads
  * the values that were too large to come with their locks. The results go into {@link LockedKeys}.
  *
  * <p>A transaction may wait for a key only while it holds no later key, which rules out deadlocks. Locking the keys one
@@ -117,7 +117,7 @@ final class Locking {
     private void locksAnswered(SortedMap<Key, PutOutcome> outcomes) {
         PutOutcome obstacle = null;
         // The commands that unlock the keys after the first one that was not granted.
-        List<TransactionRecord.Release> tooEarly = new ArrayList<>();
+        List<TransactionStatus.Release> tooEarly = new ArrayList<>();
         for (Map.Entry<Key, PutOutcome> each : outcomes.entrySet()) {
             if (!(each.getValue() instanceof PutOutcome.Written lock)) {
                 // A real failure takes precedence over a key that is merely locked.
@@ -127,7 +127,7 @@ final class Locking {
             } else if (obstacle == null) {
                 keys.locked(each.getKey(), lock);
             } else {
-                tooEarly.add(TransactionRecord.Release.withoutWrite(each.getKey(), lock.dot()));
+                tooEarly.add(TransactionStatus.Release.withoutWrite(each.getKey(), lock.dot()));
             }
         }
         if (obstacle == null) {

@@ -55,13 +55,13 @@ final class Recoveries {
      * can. A lock is also passed to the other owners, unless a heartbeat shows that some node is at work on it.
      */
     void foundHere(LockedKey locked) {
-        List<NodeId> owners = ownersOfRecord(locked);
+        List<NodeId> owners = ownersOfStatusKey(locked);
         // An unfinished record is reported like a lock. It is not passed on, because each owner watches its own copy.
-        boolean isRecord = TransactionRecord.isAt(locked.key());
-        if (isRecord || owners.isEmpty() || owners.contains(self)) {
+        boolean isStatusKey = TransactionStatus.isAt(locked.key());
+        if (isStatusKey || owners.isEmpty() || owners.contains(self)) {
             take(locked);
         }
-        if (!isRecord && !heartbeats.cover(locked)) {
+        if (!isStatusKey && !heartbeats.cover(locked)) {
             owners.stream().filter(owner -> !owner.equals(self)).forEach(owner -> pass(locked, owner));
         }
     }
@@ -80,7 +80,7 @@ final class Recoveries {
         if (!recoveries.containsKey(name) && (recoveries.size() >= MAX_TRANSACTIONS || heartbeats.cover(locked))) {
             return;
         }
-        long ownersBefore = ownersOfRecord(locked).stream()
+        long ownersBefore = ownersOfStatusKey(locked).stream()
                 .takeWhile(owner -> !owner.equals(self))
                 .count();
         recoveries
@@ -95,10 +95,10 @@ final class Recoveries {
      * Returns the owners of the transaction's record that may answer, without those of a version that has no
      * heartbeats.
      */
-    private List<NodeId> ownersOfRecord(LockedKey locked) {
+    private List<NodeId> ownersOfStatusKey(LockedKey locked) {
         ClusterView view = node.view();
         int partition =
-                view.ring().partitionOf(TransactionRecord.keyOf(locked.lock().transaction()));
+                view.ring().partitionOf(TransactionStatus.keyOf(locked.lock().transaction()));
         return view.topology().settled().owners(partition).stream()
                 .filter(owner -> Heartbeats.takesPart(owner, view))
                 .toList();

@@ -44,7 +44,7 @@ final class Recovery {
     }
 
     private final Bytes name;
-    private final Key record;
+    private final Key statusKey;
     private final Transactions.Node node;
     private final Heartbeats heartbeats;
     private final TransactionClient steps;
@@ -67,7 +67,7 @@ final class Recovery {
     /**
      * The decided record, kept so that a further try need not read its values again; null if the next try must read.
      */
-    private TransactionRecord.@Nullable Stored decided;
+    private TransactionStatus.@Nullable Stored decided;
 
     private Heartbeats.@Nullable Heartbeat heartbeat;
     private long timeoutMillis = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
@@ -84,7 +84,7 @@ final class Recovery {
             ByteBudget.Share memory,
             Runnable onMemoryFreed) {
         this.name = name;
-        this.record = TransactionRecord.keyOf(name);
+        this.statusKey = TransactionStatus.keyOf(name);
         this.node = node;
         this.heartbeats = heartbeats;
         this.steps = steps.withTimeout(() -> timeoutMillis);
@@ -121,11 +121,11 @@ final class Recovery {
         reported.removeIf(heartbeats::cover);
         // Some releases have succeeded here, and another node has since taken over. It may fail too, so keep this
         // recovery and its progress while that node's heartbeats arrive.
-        if (!released.isEmpty() && heartbeats.coverRecord(name)) {
+        if (!released.isEmpty() && heartbeats.coverStatusKey(name)) {
             forgetNanos = node.nanosIn(FORGET_MILLIS);
         }
         if (node.hasPassed(forgetNanos)) {
-            forgetRecord();
+            forgetStatus();
             state = State.OVER;
         } else if (!reported.isEmpty()
                 && pauses.isDue(node.now().nanos())
@@ -142,20 +142,20 @@ final class Recovery {
             finish(decided);
         } else {
             judged = List.copyOf(reported);
-            steps.read(record, this::found, this::failed);
+            steps.read(statusKey, this::found, this::failed);
         }
     }
 
-    private void found(TransactionRecord.@Nullable Stored stored) {
-        memory.tryResize(stored == null ? 0 : stored.record().valueBytes());
-        if (stored != null && stored.record().state() == TransactionRecord.State.DECIDED) {
+    private void found(TransactionStatus.@Nullable Stored stored) {
+        memory.tryResize(stored == null ? 0 : stored.status().valueBytes());
+        if (stored != null && stored.status().state() == TransactionStatus.State.DECIDED) {
             node.count(MetricEvent.TRANSACTION_RECOVERED);
             decided = stored;
             finish(stored);
         } else if (stored != null
-                && stored.record().state() == TransactionRecord.State.OPEN
+                && stored.status().state() == TransactionStatus.State.OPEN
                 && judged.stream().anyMatch(each -> each.lock().attempt().equals(stored.version()))) {
-            steps.abort(record, stored.version(), this::abortEnded);
+            steps.abort(statusKey, stored.version(), this::abortEnded);
         } else {
             dropLocks();
         }
@@ -173,7 +173,7 @@ final class Recovery {
         }
     }
 
-    private void finish(TransactionRecord.Stored stored) {
+    private void finish(TransactionStatus.Stored stored) {
         steps.release(
                 stored,
                 released,
@@ -183,15 +183,15 @@ final class Recovery {
     }
 
     private void dropLocks() {
-        forgetRecord();
+        forgetStatus();
         reported.removeIf(each -> released.contains(each.lock().dot()));
         // Forget the locks before they are dropped. If that fails, or an owner misses its release, the sweep reports
         // them again.
         judged.forEach(reported::remove);
-        List<TransactionRecord.Release> drops = judged.stream()
-                .filter(each -> !TransactionRecord.isAt(each.key())
+        List<TransactionStatus.Release> drops = judged.stream()
+                .filter(each -> !TransactionStatus.isAt(each.key())
                         && !released.contains(each.lock().dot()))
-                .map(each -> TransactionRecord.Release.withoutWrite(
+                .map(each -> TransactionStatus.Release.withoutWrite(
                         each.key(), each.lock().dot()))
                 .toList();
         released.clear();
@@ -215,11 +215,11 @@ final class Recovery {
                 RequestOptions.DEFAULT_TIMEOUT_MILLIS, 2 * (nowNanos - beganNanos) / EventContext.NANOS_PER_MILLI);
         // Keep a decided record for the next try, unless its memory would stop other recoveries from starting.
         if (decided == null || memory.crowdsOut(Transaction.MAX_BYTES)) {
-            forgetRecord();
+            forgetStatus();
         }
     }
 
-    private void forgetRecord() {
+    private void forgetStatus() {
         decided = null;
         memory.release();
     }

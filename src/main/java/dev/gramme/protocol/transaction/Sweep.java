@@ -39,13 +39,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Sweep implements OutboxConsumer, ScanTarget {
     /** Longer than a transaction takes on a busy cluster, and short enough for a waiting write to meet its deadline. */
-    public static final int PATIENCE_MILLIS = 2_000;
+    public static final int TIMEOUT_MILLIS = 2_000;
 
     /**
      * If the cluster spans data centres, so many round trips between them are added: each step of a transaction takes
      * up to three.
      */
-    private static final int PATIENCE_ROUND_TRIPS = 8;
+    private static final int TIMEOUT_ROUND_TRIPS = 8;
 
     /** An open record gets this much more time: its transaction may only be queued for a key, and blocks no other. */
     private static final int QUEUE_MILLIS = 3_000;
@@ -92,25 +92,25 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     }
 
     /** Returns how long a lock may stay before it is reported. */
-    public static long patienceMillis(Sites sites) {
-        return PATIENCE_MILLIS + (long) PATIENCE_ROUND_TRIPS * sites.roundTripMillis();
+    public static long timeoutMillis(Sites sites) {
+        return TIMEOUT_MILLIS + (long) TIMEOUT_ROUND_TRIPS * sites.roundTripMillis();
     }
 
     /** Returns the lock of a state; null if it has none. An unfinished record counts as a lock on itself. */
     public static @Nullable KeyLock unfinished(Key key, VersionSet state) {
         // Only ended records have an expiry. A real lock names its attempt and has a dot of its own. For a transaction
         // record, the dot of its version stands for both.
-        Version record = key.bucket().equals(Catalogue.TRANSACTIONS) ? state.latestValue() : null;
-        return record == null || record.content().expiresMillis() != 0
+        Version status = key.bucket().equals(Catalogue.TRANSACTIONS) ? state.latestValue() : null;
+        return status == null || status.content().expiresMillis() != 0
                 ? Register.of(state).lock()
-                : new KeyLock(key.name(), record.dot(), record.dot());
+                : new KeyLock(key.name(), status.dot(), status.dot());
     }
 
     /** Whether this is the record of a transaction that is decided, and may not have written all its keys yet. */
     public static boolean isDecision(Key key, VersionSet state) {
-        return TransactionRecord.isAt(key)
-                && state.latestValue() instanceof Version record
-                && TransactionRecord.stateOf(record.content()) == TransactionRecord.State.DECIDED;
+        return TransactionStatus.isAt(key)
+                && state.latestValue() instanceof Version status
+                && TransactionStatus.stateOf(status.content()) == TransactionStatus.State.DECIDED;
     }
 
     /** Whether one of the watched keys is such a record, or has not been read yet. */
@@ -149,13 +149,13 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         }
         Watched before = watched.get(key);
         if (before == null || !lock.equals(before.lock)) {
-            TransactionRecord.State state = key.bucket().equals(Catalogue.TRANSACTIONS)
-                    ? TransactionRecord.stateOf(
+            TransactionStatus.State state = key.bucket().equals(Catalogue.TRANSACTIONS)
+                    ? TransactionStatus.stateOf(
                             StrongKeyMachine.versionOf(set.state()).content())
                     : null;
-            watch(key, state == TransactionRecord.State.OPEN ? QUEUE_MILLIS : 0, event)
+            watch(key, state == TransactionStatus.State.OPEN ? QUEUE_MILLIS : 0, event)
                     .seen(key, set.state(), event);
-            if (state == TransactionRecord.State.DECIDED) {
+            if (state == TransactionStatus.State.DECIDED) {
                 event.out().count(MetricEvent.TRANSACTION_COMMIT_STORED);
             }
         }
@@ -172,7 +172,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         }
         Watched added = new Watched();
         added.dueNanos =
-                event.nanosIn(extraMillis + patienceMillis(event.cluster().sites()));
+                event.nanosIn(extraMillis + timeoutMillis(event.cluster().sites()));
         if (watched.size() < MAX_WATCHED || watched.containsKey(key)) {
             watched.put(key, added);
         } else {

@@ -112,10 +112,10 @@ final class TransactionClient {
     }
 
     /** Reads a transaction's record. {@code then} receives null if there is none. */
-    void read(Key key, Consumer<TransactionRecord.@Nullable Stored> then, Consumer<PutOutcome> otherwise) {
+    void read(Key key, Consumer<TransactionStatus.@Nullable Stored> then, Consumer<PutOutcome> otherwise) {
         readVersion(
                 key,
-                found -> then.accept(found.content().tombstone() ? null : TransactionRecord.Stored.decode(key, found)),
+                found -> then.accept(found.content().tombstone() ? null : TransactionStatus.Stored.decode(key, found)),
                 otherwise);
     }
 
@@ -128,10 +128,10 @@ final class TransactionClient {
     void write(
             Key key,
             @Nullable Dot replaced,
-            TransactionRecord record,
+            TransactionStatus status,
             long rememberedMillis,
             Consumer<PutOutcome> then) {
-        replace(key, replaced, record.encode(rememberedMillis, node.now().latestMillis()), then);
+        replace(key, replaced, status.encode(rememberedMillis, node.now().latestMillis()), then);
     }
 
     /**
@@ -156,7 +156,7 @@ final class TransactionClient {
      * @param otherwise receives the first outcome of a release that may not have happened
      */
     void release(
-            TransactionRecord.Stored stored,
+            TransactionStatus.Stored stored,
             Set<Dot> released,
             ToIntFunction<Key> oldBytes,
             Runnable then,
@@ -164,12 +164,12 @@ final class TransactionClient {
         // Date the values to the commit, not to now. Nodes that start from an old copy of their disks may finish a
         // transaction long after its commit. If a newer backup is then restored, the later write of each key stays, and
         // values dated now would wrongly beat those in the backup.
-        release(stored.record().releases(), stored.time(), released, oldBytes, then, otherwise);
+        release(stored.status().releases(), stored.time(), released, oldBytes, then, otherwise);
     }
 
     /** Unlocks keys without changing their values, as after an abort. */
     void drop(
-            List<TransactionRecord.Release> releases,
+            List<TransactionStatus.Release> releases,
             ToIntFunction<Key> oldBytes,
             Runnable then,
             Consumer<PutOutcome> otherwise) {
@@ -177,7 +177,7 @@ final class TransactionClient {
     }
 
     private void release(
-            List<TransactionRecord.Release> releases,
+            List<TransactionStatus.Release> releases,
             long time,
             Set<Dot> released,
             ToIntFunction<Key> oldBytes,
@@ -204,8 +204,8 @@ final class TransactionClient {
      * Replaces a decided record by an ended one. All its releases must have succeeded. A refused compare-and-set counts
      * as a success, because it means that another node has ended the record.
      */
-    void end(TransactionRecord.Stored stored, Runnable then, Consumer<PutOutcome> otherwise) {
-        write(stored.key(), stored.version(), stored.record().ended(), stored.rememberedMillis(), outcome -> {
+    void end(TransactionStatus.Stored stored, Runnable then, Consumer<PutOutcome> otherwise) {
+        write(stored.key(), stored.version(), stored.status().ended(), stored.rememberedMillis(), outcome -> {
             if (RetryPolicy.isTransient(outcome)) {
                 otherwise.accept(outcome);
             } else {

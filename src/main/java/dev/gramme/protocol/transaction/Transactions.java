@@ -11,7 +11,7 @@ import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.KeyLock;
@@ -30,13 +30,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The entry point for transactions at one node. It creates a {@link TransactionRun} for each request, passes overdue
+ * The entry point for transactions at one node. It creates a {@link TransactionJob} for each request, passes overdue
  * locks to the {@link Recoveries}, and drives their timers and those of the {@link TransactionQueue} and the
  * {@link Heartbeats}. Not thread-safe.
  */
 public final class Transactions {
     /** The most transactions at a node, whether they wait, run, or finish their work after the answer. */
-    static final int MAX_RUNS = 1_024;
+    static final int MAX_JOBS = 1_024;
 
     /** The budget for the values that a node's transactions hold, and again for those that it recovers. */
     private static final int BASE_VALUE_BYTES = 32 << 20;
@@ -74,16 +74,16 @@ public final class Transactions {
     private final Recoveries recoveries;
     private final TransactionQueue queue;
     private final ByteBudget memory;
-    private final Set<TransactionRun> runs = new LinkedHashSet<>();
-    private final TransactionRun.Listener listener = new TransactionRun.Listener() {
+    private final Set<TransactionJob> jobs = new LinkedHashSet<>();
+    private final TransactionJob.Listener listener = new TransactionJob.Listener() {
         @Override
-        public void answered(TransactionRun run) {
-            queue.answered(run);
+        public void answered(TransactionJob job) {
+            queue.answered(job);
         }
 
         @Override
-        public void ended(TransactionRun run) {
-            runs.remove(run);
+        public void ended(TransactionJob job) {
+            jobs.remove(job);
         }
     };
 
@@ -145,30 +145,30 @@ public final class Transactions {
             node.count(eventOf(outcome));
             then.accept(outcome);
         };
-        Optional<Objection> objection = node.view().objectionTo("a transaction", Formats.TRANSACTIONS);
+        Optional<Rejection> rejection = node.view().rejectionOf("a transaction", Formats.TRANSACTIONS);
         Now now = node.now();
         Transaction dated = withExpiries(transaction, buckets, now);
         // If the machine's clock has jumped forward, a time to live counts from the later time. A lease could then
         // outlast its holder by the whole jump, so such a transaction is refused.
         boolean mayExpireLate =
                 now.trust() == Now.Trust.JUMPED && !expiriesOf(dated).equals(expiriesOf(transaction));
-        if (objection.isEmpty() && (!now.isConfirmed() || mayExpireLate)) {
-            objection = Objection.of(Now.NOT_CONFIRMED);
+        if (rejection.isEmpty() && (!now.isConfirmed() || mayExpireLate)) {
+            rejection = Rejection.of(Now.NOT_CONFIRMED);
         }
-        if (runs.size() >= MAX_RUNS) {
+        if (jobs.size() >= MAX_JOBS) {
             done.accept(new Transaction.Failed(
                     Failure.OVERLOADED,
-                    MAX_RUNS + " transactions are in progress at this node: try again later",
+                    MAX_JOBS + " transactions are in progress at this node: try again later",
                     false));
-        } else if (objection.isPresent()) {
+        } else if (rejection.isPresent()) {
             done.accept(
-                    new Transaction.Failed(Failure.UNAVAILABLE, objection.get().reason(), false));
+                    new Transaction.Failed(Failure.UNAVAILABLE, rejection.get().reason(), false));
         } else {
             LockedKeys keys = new LockedKeys(dated, buckets, self);
-            TransactionRun run =
-                    new TransactionRun(keys, node, heartbeats, ownSteps, memory.newShare(), listener, done);
-            runs.add(run);
-            queue.add(run, transaction);
+            TransactionJob job =
+                    new TransactionJob(keys, node, heartbeats, ownSteps, memory.newShare(), listener, done);
+            jobs.add(job);
+            queue.add(job, transaction);
             scheduleTick();
         }
     }
@@ -250,7 +250,7 @@ public final class Transactions {
     }
 
     private void scheduleTick() {
-        if (!isTickScheduled && (!runs.isEmpty() || recoveries.isBusy() || heartbeats.isBusy())) {
+        if (!isTickScheduled && (!jobs.isEmpty() || recoveries.isBusy() || heartbeats.isBusy())) {
             isTickScheduled = true;
             steps.after(TICK_MILLIS, this::tick);
         }
@@ -258,7 +258,7 @@ public final class Transactions {
 
     private void tick() {
         queue.tick();
-        List.copyOf(runs).forEach(TransactionRun::answerIfLate);
+        List.copyOf(jobs).forEach(TransactionJob::answerIfLate);
         recoveries.tick();
         heartbeats.tick();
         isTickScheduled = false;

@@ -6,7 +6,7 @@
  *
  * <h2>The protocol</h2>
  *
- * <p>The node that was asked coordinates ({@code TransactionRun}), once its {@link TransactionQueue} admits it:
+ * <p>The node that was asked coordinates ({@code TransactionJob}), once its {@link TransactionQueue} admits it:
  *
  * <ol>
  *   <li><b>Open.</b> It creates the transaction's <em>record</em>, a key of a hidden bucket. The dot of that version

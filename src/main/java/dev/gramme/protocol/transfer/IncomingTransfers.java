@@ -7,7 +7,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.antientropy.LossCheck;
 import dev.gramme.protocol.antientropy.TreeBuildQueue;
-import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -42,7 +42,7 @@ public final class IncomingTransfers {
     private final int pullsAtOnce;
     private final int pageBytes;
     private final TransferStore transferStore;
-    private final BulkCopies bulkCopies;
+    private final FileTransfers fileTransfers;
     private final TreeBuildQueue trees;
     private final LossCheck lossCheck;
     private final BackgroundBudget backgroundBudget;
@@ -68,7 +68,7 @@ public final class IncomingTransfers {
             int pullsOfNode,
             int pageBytes,
             TransferStore transferStore,
-            BulkCopies bulkCopies,
+            FileTransfers fileTransfers,
             TreeBuildQueue trees,
             LossCheck lossCheck,
             PendingRequests requests,
@@ -78,7 +78,7 @@ public final class IncomingTransfers {
         this.pullsAtOnce = loopPartitions.shareOf(pullsOfNode);
         this.pageBytes = pageBytes;
         this.transferStore = transferStore;
-        this.bulkCopies = bulkCopies;
+        this.fileTransfers = fileTransfers;
         this.trees = trees;
         this.lossCheck = lossCheck;
         this.pulls = requests.newGroup();
@@ -152,7 +152,7 @@ public final class IncomingTransfers {
         while (id != null
                 && active.size() < pullsAtOnce
                 && !queue.isEmpty()
-                && !bulkCopies.isClosing(queue.element())) {
+                && !fileTransfers.isClosing(queue.element())) {
             int partition = queue.remove();
             List<NodeId> sources = event.cluster().view().sources(partition, self);
             if (sources.isEmpty() && topology.gains(self, partition)) {
@@ -174,8 +174,8 @@ public final class IncomingTransfers {
                 active.put(partition, transfer);
                 // Only a new owner tries to fetch the whole file first. An owner that stays has most of the data.
                 if (topology.gains(self, partition)
-                        && bulkCopies.start(partition, transfer.source(), budget(event), new Copy(transfer), event)) {
-                    transfer.bulkCopyBegins();
+                        && fileTransfers.start(partition, transfer.source(), budget(event), new ByFile(transfer), event)) {
+                    transfer.fileTransferBegins();
                 }
                 proceed(transfer, event);
             }
@@ -213,7 +213,7 @@ public final class IncomingTransfers {
     }
 
     private BackgroundBudget budget(EventContext event) {
-        return event.cluster().view().topology().restoresCopies() ? recoveryBudget : backgroundBudget;
+        return event.cluster().view().topology().restoresReplicas() ? recoveryBudget : backgroundBudget;
     }
 
     private void ask(PartitionTransfer transfer, EventContext event) {
@@ -238,10 +238,10 @@ public final class IncomingTransfers {
         return active.get(transfer.partition) != transfer;
     }
 
-    private final class Copy implements BulkCopies.Listener {
+    private final class ByFile implements FileTransfers.Listener {
         private final PartitionTransfer transfer;
 
-        Copy(PartitionTransfer transfer) {
+        ByFile(PartitionTransfer transfer) {
             this.transfer = transfer;
         }
 
@@ -265,7 +265,7 @@ public final class IncomingTransfers {
         @Override
         public void ended(long keys, EventContext event) {
             if (!isAbandoned()) {
-                transfer.bulkCopyEnded(keys);
+                transfer.fileTransferEnded(keys);
                 proceed(transfer, event);
             }
         }

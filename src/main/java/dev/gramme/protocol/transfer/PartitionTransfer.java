@@ -41,7 +41,7 @@ final class PartitionTransfer {
     private enum Step {
         /** The next request may be sent when its time has come. */
         READY_TO_ASK,
-        WAITING_FOR_BULK_COPY,
+        WAITING_FOR_FILE_TRANSFER,
         WAITING_FOR_SOURCE,
         WAITING_FOR_DISK,
         /** All sources were read to the end. */
@@ -151,8 +151,8 @@ final class PartitionTransfer {
         backoff.reset();
     }
 
-    void bulkCopyBegins() {
-        step = Step.WAITING_FOR_BULK_COPY;
+    void fileTransferBegins() {
+        step = Step.WAITING_FOR_FILE_TRANSFER;
     }
 
     void progressed(long receivedBytes, EventContext event) {
@@ -162,7 +162,7 @@ final class PartitionTransfer {
         }
     }
 
-    void bulkCopyEnded(long copiedKeys) {
+    void fileTransferEnded(long copiedKeys) {
         step = Step.READY_TO_ASK;
         keys += copiedKeys;
         digestsFirst |= copiedKeys > 0;
@@ -177,7 +177,7 @@ final class PartitionTransfer {
                 && missing.isEmpty()
                 && transferStore.isLarge(partition)
                 && !transferStore.hasFailedWrites()
-                && view.understands(source(), Formats.BULK_COPIES);
+                && view.understands(source(), Formats.FILE_TRANSFERS);
     }
 
     /**

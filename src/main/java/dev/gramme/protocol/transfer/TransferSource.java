@@ -111,7 +111,7 @@ public final class TransferSource {
     }
 
     private BackgroundBudget budget(EventContext event) {
-        return event.cluster().view().topology().restoresCopies() ? recoveryBudget : backgroundBudget;
+        return event.cluster().view().topology().restoresReplicas() ? recoveryBudget : backgroundBudget;
     }
 
     private boolean mayRead(EventContext event) {
@@ -159,7 +159,7 @@ public final class TransferSource {
                             Message.StatesPage answer = page.get()
                                     .map(found -> found.answering(
                                             request, fence, at.cluster().purgeFences()))
-                                    .map(found -> wasIncomplete || isIncomplete(partition, at) ? lacking(found) : found)
+                                    .map(found -> wasIncomplete || isIncomplete(partition, at) ? incomplete(found) : found)
                                     .orElseGet(() -> refused(request.id(), ReplicaStatus.STORAGE_BROKEN));
                             send(from, answer, budget, at);
                         },
@@ -205,7 +205,7 @@ public final class TransferSource {
     }
 
     /** Marks a page as coming from an incomplete partition. It keeps its entries, which the receiver may still use. */
-    private static Message.StatesPage lacking(Message.StatesPage page) {
+    private static Message.StatesPage incomplete(Message.StatesPage page) {
         return new Message.StatesPage(
                 page.id(), ReplicaStatus.INCOMPLETE, page.entries(), page.complete(), page.fence(), page.purgedFence());
     }

@@ -1,7 +1,7 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -24,7 +24,7 @@ public interface LocalNode {
     long uptimeNanos();
 
     /** Whether the node has started without a saved ring, because it is new or has lost its disk. */
-    boolean isFirstRun();
+    boolean isFirstBoot();
 
     /** Describes a recent rollback of this node's disk, and what to do about it. */
     default Optional<String> rollback() {
@@ -32,7 +32,7 @@ public interface LocalNode {
     }
 
     /** Why a node that has just started must not become ready, however long it has waited. */
-    default Optional<Objection> readyObstacle() {
+    default Optional<Rejection> readyObstacle() {
         return Optional.empty();
     }
 

@@ -3,7 +3,7 @@ package dev.gramme.runtime.doctor;
 import dev.gramme.api.cluster.Explanation;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.model.text.Units;
-import dev.gramme.runtime.doctor.Whereabouts.State;
+import dev.gramme.runtime.doctor.AbsenceStatus.State;
 import dev.gramme.runtime.vitals.Vitals;
 import dev.gramme.transport.PeerStatus;
 import java.util.ArrayList;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** The checks of {@code gramme doctor} for members that are away. They put their {@link Whereabouts} into words. */
+/** The checks of {@code gramme doctor} for members that are away. They put their {@link AbsenceStatus} into words. */
 final class AbsenceRules {
     private static final long MAX_OUTAGE_MILLIS = TimeUnit.MINUTES.toMillis(5);
     private static final int MAX_ERRORS = 3;
@@ -31,7 +31,7 @@ final class AbsenceRules {
         if (findings.has(Rule.NOT_ACCEPTED, evidence.status().seenBy())) {
             return;
         }
-        for (Whereabouts away : evidence.absentMembers()) {
+        for (AbsenceStatus away : evidence.absentMembers()) {
             if (away.state() == State.REFUSED) {
                 Explanation reported = Findings.quote(
                         away.witness() + " reports: ", away.absence().refusal());
@@ -48,7 +48,7 @@ final class AbsenceRules {
     }
 
     /** The node at the member's address has another key or certificate, so it can't prove that it is the member. */
-    private static void reportUnidentified(Whereabouts away, Explanation reported, Findings findings) {
+    private static void reportUnidentified(AbsenceStatus away, Explanation reported, Findings findings) {
         String id = away.id();
         findings.add(
                 id,
@@ -64,7 +64,7 @@ final class AbsenceRules {
     static void down(Evidence evidence, Findings findings) {
         boolean restartsCount = areTooManyAbsent(evidence);
         List<Member> unreached = new ArrayList<>();
-        for (Whereabouts away : evidence.absentMembers()) {
+        for (AbsenceStatus away : evidence.absentMembers()) {
             Member member = away.member();
             if (!away.isDown() && !(restartsCount && away.state() == State.RESTARTING)) {
                 continue;
@@ -78,7 +78,7 @@ final class AbsenceRules {
                                 .withRemedy("Fix the cause, and start it again."));
             } else if (away.state() == State.FAILED) {
                 findings.add(away.id(), away.id() + " is down", afterRefusal(away));
-            } else if (Whereabouts.hasAnnouncedStop(member)) {
+            } else if (AbsenceStatus.hasAnnouncedStop(member)) {
                 findings.add(away.id(), away.id() + " is down", afterStop(member, evidence));
             } else if (evidence.reachesMajority()) {
                 reportSilent(member, evidence, findings);
@@ -91,7 +91,7 @@ final class AbsenceRules {
         }
     }
 
-    private static Explanation afterRefusal(Whereabouts away) {
+    private static Explanation afterRefusal(AbsenceStatus away) {
         return Explanation.of("Before it fell silent, it and " + away.witness() + " refused each other: "
                         + Findings.sentence(away.absence().refusal()))
                 .possibly(List.of("It has stopped because it was refused.", CRASHED), READ_LOGS)
@@ -186,8 +186,8 @@ final class AbsenceRules {
         String asked = evidence.status().seenBy();
         for (Member member : evidence.ringMembers().toList()) {
             boolean isLongSuspect = member.liveness().equals("suspect")
-                    && !Whereabouts.wasHeardWithin(Whereabouts.MAX_SILENCE_MILLIS, member);
-            if (isLongSuspect || Whereabouts.of(member, evidence).state() == State.UNRESPONSIVE) {
+                    && !AbsenceStatus.wasHeardWithin(AbsenceStatus.MAX_SILENCE_MILLIS, member);
+            if (isLongSuspect || AbsenceStatus.of(member, evidence).state() == State.UNRESPONSIVE) {
                 List<String> connected = evidence.connectedTo(member.id());
                 findings.add(
                         member.id(),
@@ -213,7 +213,7 @@ final class AbsenceRules {
         if (areTooManyAbsent(evidence)) {
             return;
         }
-        for (Whereabouts away : evidence.absentMembers()) {
+        for (AbsenceStatus away : evidence.absentMembers()) {
             if (away.state() == State.RESTARTING) {
                 findings.add(
                         away.id(),

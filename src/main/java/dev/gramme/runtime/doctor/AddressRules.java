@@ -19,11 +19,11 @@ public final class AddressRules {
     /**
      * The result of the command's request to a URL.
      *
-     * @param run of the node that has identified itself; empty if none has
+     * @param bootId of the node that has identified itself; empty if none has
      * @param failure why none has
      * @param isStranger whether a server has answered that is certainly not the member, or can't prove that it is
      */
-    public record Answer(String run, String failure, boolean isStranger) {}
+    public record Answer(String bootId, String failure, boolean isStranger) {}
 
     private final Probes probes;
     private final Map<String, Answer> answers;
@@ -56,17 +56,17 @@ public final class AddressRules {
     }
 
     private boolean isFound(Probes.Target member) {
-        return answers.get(member.id()) instanceof Answer answer && answer.run().equals(member.run());
+        return answers.get(member.id()) instanceof Answer answer && answer.bootId().equals(member.run());
     }
 
     private Optional<Probes.Target> memberBehind(Answer answer) {
         return probes.members().stream()
-                .filter(other -> other.run().equals(answer.run()))
+                .filter(other -> other.run().equals(answer.bootId()))
                 .findAny();
     }
 
     private String describe(Answer answer) {
-        return answer.run().isEmpty()
+        return answer.bootId().isEmpty()
                 ? answer.failure()
                 : memberBehind(answer).map(Probes.Target::id).orElse("a node that is not this member") + " answers";
     }

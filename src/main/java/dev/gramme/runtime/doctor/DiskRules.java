@@ -68,7 +68,7 @@ final class DiskRules {
     }
 
     private static Explanation whyReadOnly(String node, Explanation seen, Evidence evidence) {
-        Optional<Vitals.Resource> lacking = Optional.ofNullable(
+        Optional<Vitals.Resource> missing = Optional.ofNullable(
                         evidence.vitals().get(node))
                 .stream()
                 .flatMap(vitals -> Stream.of(Vitals.Resource.INODES, Vitals.Resource.DESCRIPTORS)
@@ -78,9 +78,9 @@ final class DiskRules {
                 .findFirst();
         NodeLoads.Report load = evidence.reportedLoads().get(node);
         DiskSpace space = load == null ? new DiskSpace(0, 0) : new DiskSpace(load.freeBytes(), load.diskBytes());
-        if (lacking.isPresent() && !space.isFilling()) {
-            return seen.causedBy("It has run out of " + lacking.get().name() + ".")
-                    .withRemedy(lacking.get().advice());
+        if (missing.isPresent() && !space.isFilling()) {
+            return seen.causedBy("It has run out of " + missing.get().name() + ".")
+                    .withRemedy(missing.get().advice());
         }
         String makeRoom = makeRoom(node, evidence) + " Deleting keys frees space too.";
         Explanation measured = load == null ? seen : seen.alsoObserved(describe(space));

@@ -77,10 +77,10 @@ public record Evidence(
                 && running.stream().map(Member::program).distinct().count() == 1;
     }
 
-    List<Whereabouts> absentMembers() {
+    List<AbsenceStatus> absentMembers() {
         return ringMembers()
-                .map(member -> Whereabouts.of(member, this))
-                .filter(member -> member.state() != Whereabouts.State.PRESENT)
+                .map(member -> AbsenceStatus.of(member, this))
+                .filter(member -> member.state() != AbsenceStatus.State.PRESENT)
                 .toList();
     }
 
@@ -107,7 +107,7 @@ public record Evidence(
         long reached = ringMembers()
                 .filter(member ->
                         members.contains(member.id()) && !member.liveness().equals("down"))
-                .filter(member -> !Whereabouts.hasAnnouncedStop(member))
+                .filter(member -> !AbsenceStatus.hasAnnouncedStop(member))
                 .count();
         return 2 * reached > members.size();
     }
@@ -117,18 +117,18 @@ public record Evidence(
         return reachesMajority()
                 && ringMembers()
                         .allMatch(member -> facts.containsKey(member.id())
-                                || Whereabouts.of(member, this).isDown())
+                                || AbsenceStatus.of(member, this).isDown())
                 && nodes.stream()
                         .allMatch(node ->
                                 !facts.containsKey(node) && connectedTo(node).isEmpty())
                 && status.members().stream()
                         .filter(member -> nodes.contains(member.id()))
-                        .allMatch(member -> Whereabouts.of(member, this).isDown());
+                        .allMatch(member -> AbsenceStatus.of(member, this).isDown());
     }
 
     /** A sentence about removing the absent members, since a ring change waits for each; empty if it is not safe. */
     String removalAdvice() {
-        List<String> absent = absentMembers().stream().map(Whereabouts::id).toList();
+        List<String> absent = absentMembers().stream().map(AbsenceStatus::id).toList();
         return absent.isEmpty() || !mayAdviseRemoval(absent) ? "" : RemovalAdvice.sentence(absent) + ".";
     }
 

@@ -71,7 +71,7 @@ final class LinkMap {
         vitals = evidence.vitals();
         facts = evidence.facts();
         evidence.status().members().stream()
-                .filter(member -> Whereabouts.of(member, evidence).hasLinks())
+                .filter(member -> AbsenceStatus.of(member, evidence).hasLinks())
                 .forEach(member -> running.add(member.id()));
         vitals.forEach((from, own) -> own.peers().forEach((to, view) -> {
             if (running.contains(from) && running.contains(to)) {

@@ -50,7 +50,7 @@ public final class LocalProbes {
         return ring.cluster().members().stream()
                 .filter(member -> view.topology().members().contains(member.id()) && view.bootId(member.id()) != 0)
                 .filter(member -> member.liveness() != Liveness.State.DOWN
-                        && member.standing() != MemberDescriptor.Standing.LEAVING_FOR_RESTART)
+                        && member.servingState() != MemberDescriptor.ServingState.LEAVING_FOR_RESTART)
                 .toList();
     }
 

@@ -70,7 +70,7 @@ public record NodeFacts(
             List<NodeProblem> problems,
             @Nullable LastBackup lastBackup,
             @Nullable LastBackup failedBackup,
-            boolean isFirstRun,
+            boolean isFirstBoot,
             VitalsWatch vitals) {
         Map<String, Long> siteLagMillis = new TreeMap<>();
         sites.forEach(site -> siteLagMillis.put(site.zone(), TimeUnit.NANOSECONDS.toMillis(site.lagNanos())));
@@ -93,7 +93,7 @@ public record NodeFacts(
                 vitals.failures(),
                 vitals.damagedFrames(),
                 vitals.cpuWaitShare(),
-                vitals.restarts(!isFirstRun && !storage.status().keepsActors()),
+                vitals.restarts(!isFirstBoot && !storage.status().keepsActors()),
                 failedBackup);
     }
 

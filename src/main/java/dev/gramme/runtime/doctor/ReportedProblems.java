@@ -74,7 +74,7 @@ record ReportedProblems(String title, List<String> causes, String check) impleme
                         findings.add(nodes, Findings.names(nodes) + " reported a problem", Findings.quote("", text)));
         for (Member member : evidence.status().members()) {
             boolean hasOwnRule =
-                    Whereabouts.of(member, evidence).absence().reason().isPresent()
+                    AbsenceStatus.of(member, evidence).absence().reason().isPresent()
                             || member.problem().contains(MemberWarnings.REFUSING_DUPLICATE);
             if (!member.problem().isEmpty() && !hasOwnRule) {
                 findings.add(

@@ -125,7 +125,7 @@ final class RequestRules {
         List<String> causes = new ArrayList<>(findings.causes(any -> true));
         evidence.absentMembers().stream()
                 .filter(away ->
-                        away.state() == Whereabouts.State.RESTARTING && !findings.has(Rule.MEMBER_DOWN, away.id()))
+                        away.state() == AbsenceStatus.State.RESTARTING && !findings.has(Rule.MEMBER_DOWN, away.id()))
                 .forEach(away -> causes.add(away.id() + " was stopped."));
         new RequestWaits(evidence).contention().ifPresent(causes::add);
         causes.addAll(List.of(others));

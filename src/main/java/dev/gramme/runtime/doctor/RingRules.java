@@ -34,7 +34,7 @@ final class RingRules {
     }
 
     /** A ring of one member is left alone, because it has no place for a second copy. */
-    static void singleCopies(Evidence evidence, Findings findings) {
+    static void singleReplicas(Evidence evidence, Findings findings) {
         RingHead ring = evidence.status().ring();
         int members = ring.members().size();
         if (ring.replicas() == 1 && members > 1) {
@@ -71,8 +71,8 @@ final class RingRules {
         Set<String> needed =
                 change.members().stream().map(RingChange.Progress::id).collect(Collectors.toSet());
         return evidence.absentMembers().stream()
-                .filter(away -> away.state() != Whereabouts.State.RESTARTING)
-                .map(Whereabouts::id)
+                .filter(away -> away.state() != AbsenceStatus.State.RESTARTING)
+                .map(AbsenceStatus::id)
                 .filter(needed::contains)
                 .toList();
     }

@@ -77,7 +77,7 @@ public enum Rule {
     SHARED_ADDRESS(Level.WARNING, MemberRules::sharedAddress),
     MEMBER_EVICTED(Level.WARNING, RingRules::eviction),
     UNDER_REPLICATED(Level.WARNING, RingRules::tooFewMembers),
-    SINGLE_COPIES(Level.WARNING, RingRules::singleCopies),
+    SINGLE_COPIES(Level.WARNING, RingRules::singleReplicas),
     MISSING_ZONE(Level.WARNING, RingRules::missingZones),
     STRAY_WRITES(Level.WARNING, new ReportedProblems("Plain writes to strong buckets were found on %s")),
     HOT_KEY(Level.WARNING, KeyRules::hot),

@@ -1,7 +1,7 @@
 package dev.gramme.runtime.follow;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
@@ -53,8 +53,8 @@ public final class FollowLoop implements AutoCloseable {
     private volatile boolean isTerminating;
     private volatile int size = PodStatus.UNKNOWN_SIZE;
     private volatile FollowDecision decision = FollowDecision.NONE;
-    private volatile Optional<Objection> ringObstacle = Optional.empty();
-    private volatile Optional<Objection> readyObstacle = Objection.of("this node has not read the size yet");
+    private volatile Optional<Rejection> ringObstacle = Optional.empty();
+    private volatile Optional<Rejection> readyObstacle = Rejection.of("this node has not read the size yet");
 
     // Only this class's thread uses it.
     private long observations;
@@ -106,7 +106,7 @@ public final class FollowLoop implements AutoCloseable {
         switch (next.ring()) {
             case RingStep.None ignored -> blockedBy(Optional.empty());
             case RingStep.Create ignored -> blockedBy(Optional.empty());
-            case RingStep.Blocked blocked -> blockedBy(Objection.of(blocked.reason()));
+            case RingStep.Blocked blocked -> blockedBy(Rejection.of(blocked.reason()));
             case RingStep.Commit commit -> commit(commit.command(), audit);
             case RingStep.Withdraw withdraw -> withdraw(withdraw.command(), audit);
         }
@@ -142,25 +142,25 @@ public final class FollowLoop implements AutoCloseable {
         control.administer(command, outcome -> {
             isCommitting = false;
             nextCommitNanos = System.nanoTime() + RETRY_NANOS;
-            blockedBy(Objection.fromText(outcome.refusal()));
+            blockedBy(Rejection.fromText(outcome.refusal()));
             if (outcome.refusal().isEmpty()) {
                 ifAccepted.accept(outcome);
             }
         });
     }
 
-    private void blockedBy(Optional<Objection> obstacle) {
+    private void blockedBy(Optional<Rejection> obstacle) {
         if (obstacle.isPresent() && !obstacle.equals(ringObstacle)) {
             LOG.info(describeBlock(obstacle.get()));
         }
         ringObstacle = obstacle;
     }
 
-    private String describeBlock(Objection obstacle) {
+    private String describeBlock(Rejection obstacle) {
         return "the ring can't follow " + source + " yet: " + obstacle.reason();
     }
 
-    private static String describeWait(Objection obstacle) {
+    private static String describeWait(Rejection obstacle) {
         return "this node was asked to stop, but " + obstacle.reason();
     }
 
@@ -170,7 +170,7 @@ public final class FollowLoop implements AutoCloseable {
     }
 
     /** See {@link FollowDecision#readyObstacle}. */
-    public Optional<Objection> readyObstacle() {
+    public Optional<Rejection> readyObstacle() {
         return readyObstacle;
     }
 

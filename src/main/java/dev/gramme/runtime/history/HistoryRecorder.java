@@ -44,7 +44,7 @@ public final class HistoryRecorder implements AutoCloseable {
         ProcessSampler process = new ProcessSampler(Path.of("/proc/self"), () -> pausedShare(vitals.get()));
         sampler = new Sampler(meters, process, System.nanoTime());
         exchange = new HistoryExchange(hour, reports, roster);
-        changes = new ChangeEvents(hour, roster.get(), !node.isFirstRun());
+        changes = new ChangeEvents(hour, roster.get(), !node.isFirstBoot());
         findings = new FindingEvents(hour, doctor);
         sampledStep = hour.nowSeconds() / SampleRing.STEP_SECONDS;
     }

@@ -70,7 +70,7 @@ public final class ClusterLog {
     }
 
     private static State stateOf(MemberState member) {
-        if (member.standing() == MemberDescriptor.Standing.LEAVING_FOR_RESTART) {
+        if (member.servingState() == MemberDescriptor.ServingState.LEAVING_FOR_RESTART) {
             return State.RESTARTING;
         }
         return switch (member.liveness()) {

@@ -15,7 +15,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.protocol.controlplane.follow.FollowDecision;
-import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.identity.HeldMessages;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.NodeClock;
@@ -74,7 +74,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     private volatile Consumer<FollowDecision> onFollowed = decision -> {};
     private Runnable everySecond = () -> {};
     private Consumer<ClusterCommand> onEviction = command -> {};
-    private Set<NodeId> loggedDisputes = Set.of();
+    private Set<NodeId> loggedRejectedPeers = Set.of();
     private long nextRequest = 1;
     private long reportedFsyncs;
     private long snapshotNanos = System.nanoTime();
@@ -292,17 +292,17 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
                 snapshotNanos = nowNanos;
                 snapshotChanges = plane.changes();
                 snapshot = plane.snapshot(NodeClock.machine());
-                logDisputes(snapshot.disputes());
+                logRejectedPeers(snapshot.rejectedPeers());
                 environment.publishSnapshot(snapshot, nowNanos);
             }
         }
     }
 
-    private void logDisputes(Disputes disputes) {
-        if (!loggedDisputes.containsAll(disputes.reasons().keySet())) {
-            disputes.problem().ifPresent(Logger.getLogger("gramme")::error);
+    private void logRejectedPeers(RejectedPeers rejectedPeers) {
+        if (!loggedRejectedPeers.containsAll(rejectedPeers.reasons().keySet())) {
+            rejectedPeers.problem().ifPresent(Logger.getLogger("gramme")::error);
         }
-        loggedDisputes = disputes.reasons().keySet();
+        loggedRejectedPeers = rejectedPeers.reasons().keySet();
     }
 
     private long snapshotIntervalNanos() {
@@ -358,9 +358,9 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
                 environment.publishBuckets(buckets.buckets(), buckets.changed());
             case ControlEffect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
             case ControlEffect.PersistTopology keep -> environment.persistTopology(keep);
-            case ControlEffect.SaveMarks write -> environment.saveMarks(write);
+            case ControlEffect.SaveEpochs write -> environment.saveEpochs(write);
             case ControlEffect.SaveAttempt write -> environment.saveAttempt(write);
-            case ControlEffect.SettleActor settle -> environment.settleActor(settle.fate());
+            case ControlEffect.SettleActor settle -> environment.settleActor(settle.actorReuse());
             case ControlEffect.BucketSet set -> answer(set.request(), set);
             case ControlEffect.Administered administered -> {
                 // An operator who now asks for the status must see the result of the command.

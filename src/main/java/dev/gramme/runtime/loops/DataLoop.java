@@ -15,7 +15,7 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.reads.DiskRead;
-import dev.gramme.protocol.message.BulkPiece;
+import dev.gramme.protocol.message.FilePiece;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.runtime.beans.NotReadyException;
@@ -248,7 +248,7 @@ public final class DataLoop implements AutoCloseable {
         return switch (event) {
             case DataEvent.Received(NodeId from, Message.StatesPage page) -> 0;
             case DataEvent.Received(NodeId from, TreeReply reply) -> 0;
-            case DataEvent.Received(NodeId from, BulkPiece piece) -> 0;
+            case DataEvent.Received(NodeId from, FilePiece piece) -> 0;
             case DataEvent.Received(NodeId from, Message.KeyRequest request) -> MessageCodec.sizeHint(request);
             case DataEvent.Received(NodeId from, Message.KeyReply reply) -> MessageCodec.sizeHint(reply);
             default -> 0;

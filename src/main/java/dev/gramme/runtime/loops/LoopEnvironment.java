@@ -6,7 +6,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.clock.ClusterTime;
-import dev.gramme.protocol.controlplane.ActorFate;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
@@ -73,14 +73,14 @@ public interface LoopEnvironment {
     /** How often the commit log has been fsynced. */
     long logFsyncs();
 
-    /** Writes on another thread. {@link ControlEvent.MarksSaved} follows. */
-    void saveMarks(ControlEffect.SaveMarks write);
+    /** Writes on another thread. {@link ControlEvent.EpochsSaved} follows. */
+    void saveEpochs(ControlEffect.SaveEpochs write);
 
     /** Writes on another thread. */
     void saveAttempt(ControlEffect.SaveAttempt write);
 
     /** See {@link ControlEffect.SettleActor}. */
-    void settleActor(ActorFate fate);
+    void settleActor(ActorReuse actorReuse);
 
     /** Brings {@link #sites} and the throttle up to date. Call this on the control loop. */
     void publishSnapshot(ClusterSnapshot cluster, long nowNanos);

@@ -23,7 +23,7 @@ public final class MessageRouter {
     private final MemberReports reports;
     private final ChangesLoop changes;
     private final TransactionLoop transactions;
-    private final BiConsumer<NodeId, String> lastWords;
+    private final BiConsumer<NodeId, String> fatalError;
 
     public MessageRouter(
             DataLoops loops,
@@ -31,8 +31,8 @@ public final class MessageRouter {
             MemberReports reports,
             ChangesLoop changes,
             TransactionLoop transactions,
-            BiConsumer<NodeId, String> lastWords) {
-        this.lastWords = lastWords;
+            BiConsumer<NodeId, String> fatalError) {
+        this.fatalError = fatalError;
         this.loops = loops;
         this.control = control;
         this.reports = reports;
@@ -41,8 +41,8 @@ public final class MessageRouter {
     }
 
     public void received(NodeId from, Message message) {
-        if (message instanceof Message.LastWords words) {
-            lastWords.accept(from, words.error());
+        if (message instanceof Message.FatalError report) {
+            fatalError.accept(from, report.error());
         } else if (HeldMessages.passes(from, message, control.view())) {
             route(from, message);
         } else {

@@ -3,7 +3,7 @@ package dev.gramme.runtime.loops;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -90,10 +90,10 @@ public final class TableLoop {
 
         /** Checks the properties against the cluster's limits and timestamps them, without storing them. */
         @Override
-        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then) {
+        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Rejection>> then) {
             ask(
                     request -> new ControlEvent.DraftBucket(request, bucket),
-                    set -> then.accept(set.properties(), Objection.fromText(set.error())));
+                    set -> then.accept(set.properties(), Rejection.fromText(set.error())));
         }
 
         /** Merges properties on which the nodes have agreed into the catalogue. */

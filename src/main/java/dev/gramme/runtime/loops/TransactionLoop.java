@@ -80,7 +80,7 @@ public final class TransactionLoop implements TransactionCoordinator {
         Long nanos = unfinishedNanos;
         // The transaction may have stayed unfinished for this long after the note. Any longer, and the sweep would have
         // reported it again.
-        long reportedMillis = Sweep.patienceMillis(environment.view().sites()) * 3 / 2;
+        long reportedMillis = Sweep.timeoutMillis(environment.view().sites()) * 3 / 2;
         return nanos == null ? null : Math.max(0, (System.nanoTime() - nanos) / 1_000_000 - reportedMillis);
     }
 

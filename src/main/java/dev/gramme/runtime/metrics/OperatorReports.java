@@ -3,7 +3,7 @@ package dev.gramme.runtime.metrics;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.dataplane.DataEffect;
-import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.protocol.replica.UnorderedWrites;
 import dev.gramme.transport.RateLimitedLog;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -17,14 +17,14 @@ import org.jboss.logging.Logger;
 public final class OperatorReports {
     private static final Logger LOG = Logger.getLogger("gramme");
 
-    private static final String STRAY_WRITES =
+    private static final String UNORDERED_WRITES =
             "a member took writes before it heard that their bucket is strong, and their keys may"
-                    + " have other values now. The writes are kept in the bucket " + StrayWrites.BUCKET
-                    + ": review them with `gramme export " + StrayWrites.BUCKET + "`";
+                    + " have other values now. The writes are kept in the bucket " + UnorderedWrites.BUCKET
+                    + ": review them with `gramme export " + UnorderedWrites.BUCKET + "`";
 
     private final RateLimitedLog alteredVersionsLog = new RateLimitedLog(LOG, System::nanoTime);
-    private final RateLimitedLog strayWritesLog = new RateLimitedLog(LOG, System::nanoTime);
-    private volatile long strayWritesShownUntilNanos = System.nanoTime();
+    private final RateLimitedLog unorderedWritesLog = new RateLimitedLog(LOG, System::nanoTime);
+    private volatile long unorderedWritesShownUntilNanos = System.nanoTime();
     private final int partitions;
     private final ExchangeStatistics repairs;
     private final PurgeStatistics purges = new PurgeStatistics();
@@ -63,14 +63,14 @@ public final class OperatorReports {
                         + " not be the one that the client wrote.");
     }
 
-    public void strayWriteSaved() {
-        strayWritesShownUntilNanos = System.nanoTime() + TimeUnit.DAYS.toNanos(1);
-        strayWritesLog.warn(STRAY_WRITES);
+    public void unorderedWriteSaved() {
+        unorderedWritesShownUntilNanos = System.nanoTime() + TimeUnit.DAYS.toNanos(1);
+        unorderedWritesLog.warn(UNORDERED_WRITES);
     }
 
     /** Returns a warning for a day after this node has saved a stray write. */
-    public Optional<String> strayWrites() {
-        return System.nanoTime() - strayWritesShownUntilNanos < 0 ? Optional.of(STRAY_WRITES) : Optional.empty();
+    public Optional<String> unorderedWrites() {
+        return System.nanoTime() - unorderedWritesShownUntilNanos < 0 ? Optional.of(UNORDERED_WRITES) : Optional.empty();
     }
 
     public ExchangeStatistics repairs() {

@@ -63,7 +63,7 @@ public final class Absences {
         int silentSamples = RUNNING_SAMPLES;
         int upSamples;
 
-        Absence sample(Sighting now, String dispute) {
+        Absence sample(Sighting now, String rejectionReason) {
             silentSamples = now.link.receivedBatches() > batches ? 0 : Math.min(silentSamples + 1, RUNNING_SAMPLES);
             batches = now.link.receivedBatches();
             upSamples = now.isUp ? Math.min(upSamples + 1, OUTLIVED_SAMPLES) : 0;
@@ -74,7 +74,7 @@ public final class Absences {
             bootId = now.bootId;
             // Anybody can send a batch in a member's name, so it counts only while that member's bridge answers.
             boolean hasWrongKey = now.link.sendsWrongKey() && now.link.connected() && !now.isUp;
-            String current = Stream.of(now.refusal, dispute, hasWrongKey ? PeerStatus.WRONG_KEY : "")
+            String current = Stream.of(now.refusal, rejectionReason, hasWrongKey ? PeerStatus.WRONG_KEY : "")
                     .filter(text -> !text.isEmpty())
                     .findFirst()
                     .orElse("");
@@ -89,11 +89,11 @@ public final class Absences {
                 refusal = "";
             }
             return new Absence(
-                    error, refusal, !current.isEmpty() || now.link.connected() || silentSamples < patience(now.link));
+                    error, refusal, !current.isEmpty() || now.link.connected() || silentSamples < timeout(now.link));
         }
 
         /** If nothing listens at a member's address, only a steady flow of messages shows that it runs. */
-        private static int patience(PeerStatus link) {
+        private static int timeout(PeerStatus link) {
             return Vitals.PeerView.isPortClosed(link.lastError()) ? 2 : RUNNING_SAMPLES;
         }
     }
@@ -104,8 +104,8 @@ public final class Absences {
     private volatile Map<String, Absence> latest = Map.of();
     private volatile Optional<String> shutOut = Optional.empty();
 
-    public static Message.LastWords lastWords(String error) {
-        return new Message.LastWords(printable(error));
+    public static Message.FatalError fatalError(String error) {
+        return new Message.FatalError(printable(error));
     }
 
     /** Returns the error as one short line, which is safe for a log or a terminal. */
@@ -128,14 +128,14 @@ public final class Absences {
     /**
      * Takes one sample per second of the other members of the ring.
      *
-     * @param disputes about data directories, which have their own rule for readiness
+     * @param rejectionReasons about data directories, which have their own rule for readiness
      */
-    synchronized void sample(SortedMap<NodeId, Sighting> members, Map<NodeId, String> disputes) {
+    synchronized void sample(SortedMap<NodeId, Sighting> members, Map<NodeId, String> rejectionReasons) {
         histories.keySet().retainAll(members.keySet());
         Map<String, Absence> absent = new TreeMap<>();
         members.forEach((id, now) -> {
             Absence absence =
-                    histories.computeIfAbsent(id, first -> new History()).sample(now, disputes.getOrDefault(id, ""));
+                    histories.computeIfAbsent(id, first -> new History()).sample(now, rejectionReasons.getOrDefault(id, ""));
             if (!now.isUp && !absence.equals(Absence.SILENT)) {
                 absent.put(id.name(), absence);
             }

@@ -43,7 +43,7 @@ public final class FailedStart {
             InitialMembership others = InitialMembership.of(config, self, bind);
             byte[] frames = TransportSettings.of(
                             self, bind, ClusterKeyReader.read(config).getFirst())
-                    .framesFor(Absences.lastWords("it failed to start: " + error));
+                    .framesFor(Absences.fatalError("it failed to start: " + error));
             Optional<NodeTls> tls = new NodeCertificates(config).forNodes();
             CompletableFuture<?>[] sent = Stream.concat(
                             others.seeds().stream(),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InboundBlock {
     /** Several times as long as a peer waits between two attempts to connect. */
-    private static final int PATIENCE_SAMPLES = 6;
+    private static final int TIMEOUT_SAMPLES = 6;
 
     private static final int PING_SECONDS = 4;
     private static final long MAX_ROUND_TRIP_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -48,7 +48,7 @@ final class InboundBlock {
         before = members;
         boolean lacksPings = 2 * pings.sum() < (long) rounds * members.size();
         samplesInARow = lacksPings && 2 * oneWay > members.size() ? samplesInARow + 1 : 0;
-        return samplesInARow >= PATIENCE_SAMPLES + roundSeconds - 1;
+        return samplesInARow >= TIMEOUT_SAMPLES + roundSeconds - 1;
     }
 
     private static boolean isOneWay(@Nullable PeerStatus last, PeerStatus now) {

@@ -45,7 +45,7 @@ public final class Sensors {
 
     private record ErrorCount(String name, LongSupplier total, Samples growth) {}
 
-    private record Task(String name, int patienceSeconds, Supplier<Progress> progress, Supplier<String> advice) {}
+    private record Task(String name, int timeoutSeconds, Supplier<Progress> progress, Supplier<String> advice) {}
 
     private record Reading(Progress progress, long advancedNanos) {}
 
@@ -91,8 +91,8 @@ public final class Sensors {
     }
 
     /** @param name begins a sentence */
-    public void watchTask(String name, int patienceSeconds, Supplier<Progress> progress, Supplier<String> advice) {
-        tasks.add(new Task(name, patienceSeconds, progress, advice));
+    public void watchTask(String name, int timeoutSeconds, Supplier<Progress> progress, Supplier<String> advice) {
+        tasks.add(new Task(name, timeoutSeconds, progress, advice));
     }
 
     /** Accounts for one sleep of the sampling thread. A pause prolongs all waits, so it is not held against them. */
@@ -172,7 +172,7 @@ public final class Sensors {
                 succeededNanos.put(task.name, nowNanos);
             }
             long seconds = TimeUnit.NANOSECONDS.toSeconds(nowNanos - advancedNanos);
-            if (seconds >= task.patienceSeconds) {
+            if (seconds >= task.timeoutSeconds) {
                 stalls.add(new Vitals.Stall(
                         task.name,
                         seconds,

@@ -239,7 +239,7 @@ public final class VitalsWatch implements AutoCloseable {
             }
         }
         boolean wasShutOut = shutOut().isPresent();
-        absences.sample(members, cluster.disputes().reasons());
+        absences.sample(members, cluster.rejectedPeers().reasons());
         if (!wasShutOut) {
             shutOut().ifPresent(LOG::warn);
         }

@@ -60,7 +60,7 @@ public final class Ballast {
                 block.clear().asLongBuffer().put(noise);
                 open.write(block, at);
             }
-            open.force();
+            open.fsync();
         }
     }
 }

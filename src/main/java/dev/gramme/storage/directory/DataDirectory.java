@@ -58,8 +58,8 @@ public final class DataDirectory implements AutoCloseable {
             "identity.new",
             IncompletePartitionsFile.NAME,
             IncompletePartitionsFile.NAME + ".new",
-            LogEndMark.NAME,
-            LogEndMark.NAME + ".new",
+            LogEndMarker.NAME,
+            LogEndMarker.NAME + ".new",
             "lost+found");
 
     private final Path root;
@@ -150,7 +150,7 @@ public final class DataDirectory implements AutoCloseable {
             refuseForeign(root);
             // Before the identity: a directory that has one has these files too.
             IncompletePartitionsFile.createWithAll(root, settings.partitions());
-            LogEndMark.create(root);
+            LogEndMarker.create(root);
             next = new DirectoryIdentity(
                     settings.cluster(),
                     settings.node().name(),
@@ -161,14 +161,14 @@ public final class DataDirectory implements AutoCloseable {
         } else {
             check(settings, root, found);
             new Ballast(root, disk).releaseForStart();
-            CleanShutdownMark mark = CleanShutdownMark.of(root.resolve("closed"));
-            clean = mark.matches(found.shutdownMark());
-            stoppedMicros = clean ? mark.microsUntil(Instant.now()) : 0;
+            CleanShutdownMarker marker = CleanShutdownMarker.of(root.resolve("closed"));
+            clean = marker.matches(found.shutdownMarker());
+            stoppedMicros = clean ? marker.microsUntil(Instant.now()) : 0;
             // After a crash the identity's shutdown mark is empty, and neither branch applies.
-            if (found.shutdownMark().equals(FROM_COPY)) {
+            if (found.shutdownMarker().equals(FROM_COPY)) {
                 // The identity was damaged or missing, and its copy may be older. Nobody knows how the last run ended.
                 IncompletePartitionsFile.createWithAll(root, settings.partitions());
-            } else if (!found.shutdownMark().isEmpty() && !mark.isSameFile(found.shutdownMark())) {
+            } else if (!found.shutdownMarker().isEmpty() && !marker.isSameFile(found.shutdownMarker())) {
                 // The node was shut down cleanly, but "closed" is missing or is another file, which no crash can cause.
                 // The directory was copied or restored, and other nodes may hold newer writes.
                 IncompletePartitionsFile.markAllCopied(root, settings.partitions());
@@ -187,7 +187,7 @@ public final class DataDirectory implements AutoCloseable {
         if (Disk.exists(closed)) {
             disk.delete(closed);
         }
-        boolean isFromCopy = found != null && found.shutdownMark().equals(FROM_COPY);
+        boolean isFromCopy = found != null && found.shutdownMarker().equals(FROM_COPY);
         return new DataDirectory(root, lock, clean, stoppedMicros, isFromCopy, next);
     }
 
@@ -404,7 +404,7 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Saves the actors and their reserved counters. Durable when this returns. */
     public synchronized void saveActors(DirectoryIdentity.Actors actors) throws IOException {
-        save(identity.with(actors, identity.shutdownMark()));
+        save(identity.with(actors, identity.shutdownMarker()));
     }
 
     private void save(DirectoryIdentity next) throws IOException {
@@ -429,7 +429,7 @@ public final class DataDirectory implements AutoCloseable {
         requireMounted();
         Path closed = root.resolve("closed");
         AtomicFile.write(closed, "closed in order".getBytes(StandardCharsets.US_ASCII));
-        save(identity.with(identity.actors(), CleanShutdownMark.of(closed).text()));
+        save(identity.with(identity.actors(), CleanShutdownMarker.of(closed).text()));
     }
 
     /** Releases the lock. */

@@ -12,11 +12,11 @@ import java.util.Map;
  *
  * @param partitions Q
  * @param logSalt the secret by which the commit log tells its own writes from values that look like them
- * @param shutdownMark identifies the file that the last clean shutdown left ({@link CleanShutdownMark}); empty while
+ * @param shutdownMarker identifies the file that the last clean shutdown left ({@link CleanShutdownMarker}); empty while
  *     the node runs, and so after a crash
  */
 public record DirectoryIdentity(
-        String cluster, String node, int partitions, LogSalt logSalt, Actors actors, String shutdownMark) {
+        String cluster, String node, int partitions, LogSalt logSalt, Actors actors, String shutdownMarker) {
 
     /**
      * The format of the whole directory. A node opens directories of its own format, and upgrades those of earlier
@@ -54,11 +54,11 @@ public record DirectoryIdentity(
 
     /** A clone needs new actors, because the original goes on using its own. */
     DirectoryIdentity ofClone(String name) {
-        return new DirectoryIdentity(name, node, partitions, logSalt, Actors.random(), shutdownMark);
+        return new DirectoryIdentity(name, node, partitions, logSalt, Actors.random(), shutdownMarker);
     }
 
-    DirectoryIdentity with(Actors next, String mark) {
-        return new DirectoryIdentity(cluster, node, partitions, logSalt, next, mark);
+    DirectoryIdentity with(Actors next, String marker) {
+        return new DirectoryIdentity(cluster, node, partitions, logSalt, next, marker);
     }
 
     byte[] encode() {
@@ -67,7 +67,7 @@ public record DirectoryIdentity(
                 + logSalt.secret()
                 + "\nowner-actor=" + Long.toHexString(actors.owner) + "\nowner-reserved=" + actors.ownerReserved
                 + "\nhint-actor=" + Long.toHexString(actors.hint) + "\nhint-reserved=" + actors.hintReserved
-                + "\nclosed-as=" + shutdownMark;
+                + "\nclosed-as=" + shutdownMarker;
         return text.getBytes(StandardCharsets.UTF_8);
     }
 

@@ -62,7 +62,7 @@ public interface Disk {
         }
 
         /** Fsyncs the contents, and the size if it changed. */
-        void force() throws IOException;
+        void fsync() throws IOException;
 
         void truncate(long size) throws IOException;
 
@@ -163,7 +163,7 @@ public interface Disk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void fsync() throws IOException {
             channel.force(false);
         }
 

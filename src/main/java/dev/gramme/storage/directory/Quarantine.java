@@ -23,7 +23,7 @@ public final class Quarantine {
     public Path move(Path file) throws IOException {
         Path target = unused(file);
         Files.move(file, target);
-        force();
+        fsync();
         Path parent = file.getParent();
         if (parent != null) {
             Disk.fsyncRealDirectory(parent);
@@ -44,7 +44,7 @@ public final class Quarantine {
         } catch (IOException | UnsupportedOperationException noLinks) {
             return move(file);
         }
-        force();
+        fsync();
         return target;
     }
 
@@ -71,7 +71,7 @@ public final class Quarantine {
         return target;
     }
 
-    private void force() throws IOException {
+    private void fsync() throws IOException {
         Disk.fsyncRealDirectory(root);
         Disk.fsyncRealDirectory(directory);
     }

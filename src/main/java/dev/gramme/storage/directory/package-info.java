@@ -17,7 +17,7 @@
  *
  * <p><b>What may be missing?</b> The file {@code lacking} lists the incomplete partitions
  * ({@link IncompletePartitionsFile}). The file {@code log-reach} names the last log segment, so that a lost end of the
- * log is noticed ({@link LogEndMark}). Each metadata file has a checksum and is replaced as a whole
+ * log is noticed ({@link LogEndMarker}). Each metadata file has a checksum and is replaced as a whole
  * ({@link AtomicFile}).
  *
  * <p><b>Damaged or only unavailable?</b> A file that can't be opened or read is not damaged. {@link StoreFailure}

@@ -3,9 +3,9 @@ package dev.gramme.storage.due;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.storage.file.IndexKeys;
-import dev.gramme.storage.run.Deadlines;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.sstable.Deadlines;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NavigableSet;
@@ -50,7 +50,7 @@ final class DueKeys {
     void searchFile(SearchedPartition partition, byte[] index) {
         long bytes = 0;
         EntryCursor entries = partition.deadlines(Deadlines.key(index, first), cause, wallMillis);
-        while (entries.next() instanceof RunEntry entry && IndexKeys.startsWith(entry.key(), index)) {
+        while (entries.next() instanceof SstableEntry entry && IndexKeys.startsWith(entry.key(), index)) {
             byte[] key = Arrays.copyOfRange(entry.key(), index.length, entry.key().length);
             bytes += KEY_BYTES + key.length + entry.value().length;
             if (!offer(key, entry.isRemoval() ? null : entry.value(), bytes)) {

@@ -8,8 +8,8 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateKeys;
-import dev.gramme.storage.run.Deadlines;
-import dev.gramme.storage.run.Section;
+import dev.gramme.storage.sstable.Deadlines;
+import dev.gramme.storage.sstable.Section;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -66,9 +66,9 @@ public final class DueSearch {
     private ReplicaStore.Candidates withStates(DueKeys due, int maxBytes) {
         List<ReplicaStore.Entry> entries = new ArrayList<>();
         long bytes = 0;
-        for (byte[] record : due.keys()) {
-            Key key = StateKeys.key(record);
-            VersionSet state = partition.read(record, wallMillis);
+        for (byte[] rowKey : due.keys()) {
+            Key key = StateKeys.key(rowKey);
+            VersionSet state = partition.read(rowKey, wallMillis);
             entries.add(new ReplicaStore.Entry(key, state));
             bytes += key.sizeBytes() + StateCodec.sizeHint(state);
             if (bytes >= maxBytes) {

@@ -1,11 +1,11 @@
 package dev.gramme.storage.due;
 
 import dev.gramme.storage.file.IndexKeys;
-import dev.gramme.storage.run.Deadlines;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.Run;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.Deadlines;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.Sstable;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Snapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,24 +26,24 @@ public final class DueSlices implements EntryCursor {
     /** About a block. Beyond that, a lookup is cheaper than stepping through the entries. */
     private static final int MAX_STEPS = 128;
 
-    private final Run run;
+    private final Sstable sstable;
     private final Deadlines.Slices slices;
-    private final List<NewerRun> newer;
+    private final List<NewerSstable> newer;
     private final byte[] index;
     private final byte[] from;
     private final long wallMillis;
-    private final ArrayDeque<RunEntry> entries = new ArrayDeque<>();
+    private final ArrayDeque<SstableEntry> entries = new ArrayDeque<>();
     private int nextSlice;
 
     /** Continues after the slice that was read last, whose successor begins with {@link #following}. */
     private @Nullable EntryCursor cursor;
 
-    private @Nullable RunEntry following;
+    private @Nullable SstableEntry following;
 
-    private DueSlices(Run run, List<Run> newer, byte[] from, int cause, long wallMillis) {
-        this.run = run;
-        this.slices = Objects.requireNonNull(run.slices(cause));
-        this.newer = newer.stream().map(NewerRun::new).toList();
+    private DueSlices(Sstable sstable, List<Sstable> newer, byte[] from, int cause, long wallMillis) {
+        this.sstable = sstable;
+        this.slices = Objects.requireNonNull(sstable.slices(cause));
+        this.newer = newer.stream().map(NewerSstable::new).toList();
         this.index = Deadlines.indexByToken(cause);
         this.from = from;
         this.wallMillis = wallMillis;
@@ -55,18 +55,18 @@ public final class DueSlices implements EntryCursor {
         if (file.isOld() || (cause != Deadlines.PURGE && cause != Deadlines.STUB)) {
             return file.mayBeDue(cause, wallMillis) ? file.cursor(from, false) : EMPTY;
         }
-        List<Run> runs = file.runs();
+        List<Sstable> sstables = file.sstables();
         List<EntryCursor> due = new ArrayList<>();
-        for (int i = 0; i < runs.size(); i++) {
-            if (runs.get(i).mayBeDue(cause, wallMillis)) {
-                due.add(new DueSlices(runs.get(i), runs.subList(0, i), from, cause, wallMillis));
+        for (int i = 0; i < sstables.size(); i++) {
+            if (sstables.get(i).mayBeDue(cause, wallMillis)) {
+                due.add(new DueSlices(sstables.get(i), sstables.subList(0, i), from, cause, wallMillis));
             }
         }
         return file.merged(due);
     }
 
     @Override
-    public @Nullable RunEntry next() {
+    public @Nullable SstableEntry next() {
         for (; entries.isEmpty() && nextSlice < slices.count(); nextSlice++) {
             if (slices.earliestMillis(nextSlice) <= wallMillis) {
                 read(nextSlice);
@@ -83,23 +83,23 @@ public final class DueSlices implements EntryCursor {
         if (stored == null) {
             byte[] token =
                     ByteBuffer.allocate(Long.BYTES).putLong(slices.first(slice)).array();
-            stored = run.cursor(Deadlines.key(index, token), false);
+            stored = sstable.cursor(Deadlines.key(index, token), false);
             cursor = stored;
             following = stored.next();
         }
         long earliest = Long.MAX_VALUE;
-        for (; following instanceof RunEntry entry && isIn(slice, entry); following = stored.next()) {
+        for (; following instanceof SstableEntry entry && isIn(slice, entry); following = stored.next()) {
             long millis = entry.isRemoval() ? Long.MAX_VALUE : Deadlines.millisOf(entry.value());
             boolean isReplaced = millis <= wallMillis && newer.stream().anyMatch(other -> other.has(entry.key()));
             earliest = isReplaced ? earliest : Math.min(earliest, millis);
             if (Arrays.compareUnsigned(entry.key(), from) >= 0) {
-                entries.add(isReplaced ? new RunEntry(entry.key(), RunEntry.Kind.REMOVAL, entry.value()) : entry);
+                entries.add(isReplaced ? new SstableEntry(entry.key(), SstableEntry.Kind.REMOVAL, entry.value()) : entry);
             }
         }
         slices.setEarliestMillis(slice, earliest);
     }
 
-    private boolean isIn(int slice, RunEntry entry) {
+    private boolean isIn(int slice, SstableEntry entry) {
         return IndexKeys.startsWith(entry.key(), index)
                 && (slice + 1 == slices.count()
                         || Long.compareUnsigned(tokenOf(entry.key()), slices.first(slice + 1)) < 0);
@@ -110,12 +110,12 @@ public final class DueSlices implements EntryCursor {
     }
 
     /** Looks up keys in ascending order. */
-    private final class NewerRun {
-        private final Run other;
+    private final class NewerSstable {
+        private final Sstable other;
         private @Nullable EntryCursor rest;
-        private @Nullable RunEntry head;
+        private @Nullable SstableEntry head;
 
-        NewerRun(Run other) {
+        NewerSstable(Sstable other) {
             this.other = other;
         }
 

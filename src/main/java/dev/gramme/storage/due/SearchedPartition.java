@@ -1,7 +1,7 @@
 package dev.gramme.storage.due;
 
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.sstable.EntryCursor;
 import java.util.Iterator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ public interface SearchedPartition {
     Iterator<Recent> recentByName(byte[] firstName, boolean withSortKey);
 
     /** Returns the newest state. Values that had expired by {@code wallMillis} may come as stubs. */
-    VersionSet read(byte[] record, long wallMillis);
+    VersionSet read(byte[] rowKey, long wallMillis);
 
     /** Puts the states that were read into the loop's cache, as far as they are whole and still current. */
     void keep();

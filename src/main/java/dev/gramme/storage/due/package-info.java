@@ -1,6 +1,6 @@
 /**
  * The searches for keys whose time has come: old tombstones, expired values and expired items of tables. They read an
- * index of {@linkplain dev.gramme.storage.run.Deadlines deadlines} in the partition's file, and let the memtable
+ * index of {@linkplain dev.gramme.storage.sstable.Deadlines deadlines} in the partition's file, and let the memtable
  * override it. They see both only through {@link SearchedPartition}, so the simulator runs them too.
  *
  * <p>For example, a run says that {@code a} and {@code b} were deleted at 9:00, and {@code c} at 11:00. Since then

@@ -52,14 +52,14 @@ public final class HeldFile {
      */
     public void copyBack(DataDirectory directory, Disk disk) throws IOException {
         // In the directory from which a start deletes unfinished copies.
-        Path copy = StoreCopy.of(directory.partitionsDirectory().resolve(path.getFileName() + ".restored"));
+        Path copy = StoreRewrite.of(directory.partitionsDirectory().resolve(path.getFileName() + ".restored"));
         Files.deleteIfExists(copy);
         try (Disk.LogFile target = disk.create(copy)) {
             ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
             for (long at = 0; store.channel.read(buffer.clear(), at) > 0; at += buffer.limit()) {
                 target.write(buffer.flip(), at);
             }
-            target.force();
+            target.fsync();
             directory.requireMounted();
             directory.quarantine().linkIfExists(path);
             disk.replace(copy, path);

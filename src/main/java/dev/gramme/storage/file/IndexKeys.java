@@ -26,19 +26,19 @@ public final class IndexKeys {
     }
 
     /** Converts a key from the encoding of {@link StateKeys}: 8 bytes of the token, the bucket, a zero, the name. */
-    public static byte[] ofRecord(byte[] record) {
-        int bucketEnd = StateKeys.indexOfZero(record, StateKeys.TOKEN_BYTES);
+    public static byte[] ofRowKey(byte[] rowKey) {
+        int bucketEnd = StateKeys.indexOfZero(rowKey, StateKeys.TOKEN_BYTES);
         for (int i = StateKeys.TOKEN_BYTES; i < bucketEnd; i++) {
-            if (record[i] == Key.RECORD_MARK) {
+            if (rowKey[i] == Key.RECORD_MARKER) {
                 // This mark behind the bucket means that the key has a sort key. Then the name is joined already.
-                return join(record, StateKeys.TOKEN_BYTES, i, record, bucketEnd + 1);
+                return join(rowKey, StateKeys.TOKEN_BYTES, i, rowKey, bucketEnd + 1);
             }
         }
         if (bucketEnd < 0) {
-            throw new StoreBrokenException("a partition's file has a malformed key of " + record.length + " bytes");
+            throw new StoreBrokenException("a partition's file has a malformed key of " + rowKey.length + " bytes");
         }
-        FullName name = FullName.of(Bytes.of(Arrays.copyOfRange(record, bucketEnd + 1, record.length)));
-        return join(record, StateKeys.TOKEN_BYTES, bucketEnd, name.joined().array(), 0);
+        FullName name = FullName.of(Bytes.of(Arrays.copyOfRange(rowKey, bucketEnd + 1, rowKey.length)));
+        return join(rowKey, StateKeys.TOKEN_BYTES, bucketEnd, name.joined().array(), 0);
     }
 
     private static byte[] join(byte[] bucket, int bucketFrom, int bucketEnd, byte[] name, int nameFrom) {

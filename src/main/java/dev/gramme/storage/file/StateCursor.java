@@ -12,20 +12,20 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateCursor {
     private final Path file;
-    private final Cursor<byte[], byte[]> records;
+    private final Cursor<byte[], byte[]> rows;
     private final BiFunction<byte[], byte[], VersionSet> decoder;
 
     /** @param decoder takes a key and its stored state */
-    StateCursor(Path file, Cursor<byte[], byte[]> records, BiFunction<byte[], byte[], VersionSet> decoder) {
+    StateCursor(Path file, Cursor<byte[], byte[]> rows, BiFunction<byte[], byte[], VersionSet> decoder) {
         this.decoder = decoder;
         this.file = file;
-        this.records = records;
+        this.rows = rows;
     }
 
     /** The next key; null at the end. */
     public byte @Nullable [] next() {
         try {
-            return records.hasNext() ? records.next() : null;
+            return rows.hasNext() ? rows.next() : null;
         } catch (RuntimeException damaged) {
             throw new BrokenFileException(file, "can't be read any further: " + damaged.getMessage(), damaged);
         }
@@ -33,11 +33,11 @@ public final class StateCursor {
 
     /** The state of the key that {@link #next} returned last. */
     public VersionSet state() {
-        return decoder.apply(records.getKey(), records.getValue());
+        return decoder.apply(rows.getKey(), rows.getValue());
     }
 
     /** The digest of that state. */
     public long digest() {
-        return StateFormat.digest(file, records.getKey(), records.getValue());
+        return StateFormat.digest(file, rows.getKey(), rows.getValue());
     }
 }

@@ -39,7 +39,7 @@ public final class StateFile {
     private final Path file;
     private final MVStore store;
     private final WriteBuffers buffers;
-    private final StateMap records;
+    private final StateMap rows;
     private final LargeStates largeStates;
     /** Null if the file is open only for reading. */
     private final @Nullable HeldFile held;
@@ -53,7 +53,7 @@ public final class StateFile {
         this.store = store;
         this.buffers = buffers;
         this.largeStates = new LargeStates(map("big"));
-        this.records = new StateMap(file, map(map), largeStates);
+        this.rows = new StateMap(file, map(map), largeStates);
 
         this.copiedVersion = store.getStoreVersion();
     }
@@ -63,10 +63,10 @@ public final class StateFile {
      * is missing.
      *
      * @param version grows with each commit, and when the file is compacted
-     * @param records in the file's B-tree
+     * @param rows in the file's B-tree
      * @param block where in the file the version begins; 0 if that is not known
      */
-    public record FileVersion(long version, long records, long block) {
+    public record FileVersion(long version, long rows, long block) {
         /** Stands for the newest version, as in a file that an older release wrote. */
         public static final FileVersion UNKNOWN = new FileVersion(0, 0, 0);
 
@@ -75,7 +75,7 @@ public final class StateFile {
          * committed after {@code least} was noted.
          */
         public boolean isShorterThan(FileVersion least) {
-            return version < least.version || (version == least.version && records != least.records);
+            return version < least.version || (version == least.version && rows != least.rows);
         }
     }
 
@@ -238,27 +238,27 @@ public final class StateFile {
     /** The key's state; null if there is none. */
     @Nullable
     public VersionSet read(byte[] key) {
-        byte[] record = records.get(key);
-        return record == null ? null : decode(key, record);
+        byte[] row = rows.get(key);
+        return row == null ? null : decode(key, row);
     }
 
     /** Decodes a state in the {@link StateFormat}. */
-    public VersionSet decode(byte[] key, byte[] record) {
-        return records.decode(key, record);
+    public VersionSet decode(byte[] key, byte[] row) {
+        return rows.decode(key, row);
     }
 
     /** A cursor before the first key that is {@code first} or follows it. */
     public StateCursor cursor(byte[] first) {
-        return new StateCursor(file, records.cursor(first), this::decode);
+        return new StateCursor(file, rows.cursor(first), this::decode);
     }
 
     public boolean contains(byte[] key) {
-        return records.get(key) != null;
+        return rows.get(key) != null;
     }
 
     /** The keys in order, from {@code first} on. */
     public Iterator<byte[]> keysFrom(byte[] first) {
-        return records.entries().keyIterator(first);
+        return rows.entries().keyIterator(first);
     }
 
     /**
@@ -266,7 +266,7 @@ public final class StateFile {
      * {@link #commit}.
      */
     public void put(byte[] key, MemtableEntry entry) {
-        records.put(key, entry);
+        rows.put(key, entry);
     }
 
     /** Keeps the next large state from making MVStore write the last one again. Call it before a commit. */
@@ -321,7 +321,7 @@ public final class StateFile {
     public FileVersion fileVersion() {
         return new FileVersion(
                 copiedVersion + store.getCurrentVersion(),
-                records.entries().sizeAsLong(),
+                rows.entries().sizeAsLong(),
                 StoreFile.lastBlock(store.getFileStore()));
     }
 
@@ -330,7 +330,7 @@ public final class StateFile {
      *
      * @throws org.h2.mvstore.MVStoreException if that fails
      */
-    public void force() {
+    public void fsync() {
         store.sync();
     }
 

@@ -38,19 +38,19 @@ public final class StateFormat {
     private StateFormat() {}
 
     static byte[] inline(byte[] key, MemtableEntry entry, byte[] state) {
-        return record(0, key, entry, state, state);
+        return row(0, key, entry, state, state);
     }
 
     /** @param id under which {@code state} is stored */
     static byte[] large(byte[] key, MemtableEntry entry, byte[] state, byte[] id) {
-        return record(LARGE, key, entry, state, id);
+        return row(LARGE, key, entry, state, id);
     }
 
-    public static boolean isHeader(byte[] record) {
-        return record.length == HEADER_BYTES;
+    public static boolean isHeader(byte[] row) {
+        return row.length == HEADER_BYTES;
     }
 
-    private static byte[] record(int large, byte[] key, MemtableEntry entry, byte[] state, byte[] rest) {
+    private static byte[] row(int large, byte[] key, MemtableEntry entry, byte[] state, byte[] rest) {
         ByteWriter out = new ByteWriter(HEADER_BYTES + rest.length);
         byte[] digested = ByteBuffer.allocate(HEADER_BYTES)
                 .putLong(DIGEST_AT, entry.digest())
@@ -61,9 +61,9 @@ public final class StateFormat {
     }
 
     /** The id under which the state is stored; null if these bytes hold the state itself. */
-    static byte @Nullable [] largeStateId(byte[] record) {
-        return record.length == HEADER_BYTES + ID_BYTES && (record[KIND_AT] & LARGE) != 0
-                ? Arrays.copyOfRange(record, HEADER_BYTES, record.length)
+    static byte @Nullable [] largeStateId(byte[] row) {
+        return row.length == HEADER_BYTES + ID_BYTES && (row[KIND_AT] & LARGE) != 0
+                ? Arrays.copyOfRange(row, HEADER_BYTES, row.length)
                 : null;
     }
 
@@ -72,9 +72,9 @@ public final class StateFormat {
      *
      * @throws StoreBrokenException if these bytes are no stored state
      */
-    public static @Nullable Visibility visibility(Path file, byte[] key, byte[] record) {
-        checkFormat(file, key, record);
-        int number = record[KIND_AT] >> 1;
+    public static @Nullable Visibility visibility(Path file, byte[] key, byte[] row) {
+        checkFormat(file, key, row);
+        int number = row[KIND_AT] >> 1;
         return number < 1 || number > VISIBILITIES.length ? null : VISIBILITIES[number - 1];
     }
 
@@ -83,13 +83,13 @@ public final class StateFormat {
      *
      * @throws StoreBrokenException if these bytes are no stored state
      */
-    public static long digest(Path file, byte[] key, byte[] record) {
-        checkFormat(file, key, record);
-        return ByteBuffer.wrap(record).getLong(DIGEST_AT);
+    public static long digest(Path file, byte[] key, byte[] row) {
+        checkFormat(file, key, row);
+        return ByteBuffer.wrap(row).getLong(DIGEST_AT);
     }
 
-    private static void checkFormat(Path file, byte[] key, byte[] record) {
-        if (record.length < HEADER_BYTES || record[0] != FORMAT) {
+    private static void checkFormat(Path file, byte[] key, byte[] row) {
+        if (row.length < HEADER_BYTES || row[0] != FORMAT) {
             throw new BrokenFileException(file, "has a record of an unknown format at key " + fingerprint(key));
         }
     }
@@ -101,12 +101,12 @@ public final class StateFormat {
      * @param large the state that is stored under {@link #largeStateId}; null if there is no such id
      * @throws StoreBrokenException if the state is not the one that was written for {@code key}
      */
-    static VersionSet decode(Path file, byte[] key, byte[] record, byte @Nullable [] large) {
-        checkFormat(file, key, record);
-        byte[] state = large == null ? record : large;
+    static VersionSet decode(Path file, byte[] key, byte[] row, byte @Nullable [] large) {
+        checkFormat(file, key, row);
+        byte[] state = large == null ? row : large;
         int offset = large == null ? HEADER_BYTES : 0;
-        int stored = new ByteReader(record, 2, 4).int32("a checksum");
-        if (stored != crc(key, record, state, offset)) {
+        int stored = new ByteReader(row, 2, 4).int32("a checksum");
+        if (stored != crc(key, row, state, offset)) {
             throw new BrokenFileException(file, "has a record that fails its checksum at key " + fingerprint(key));
         }
         try {
@@ -123,10 +123,10 @@ public final class StateFormat {
     }
 
     /** Over the key, the digest in the header, and the state. */
-    private static int crc(byte[] key, byte[] record, byte[] state, int offset) {
+    private static int crc(byte[] key, byte[] row, byte[] state, int offset) {
         CRC32C crc = new CRC32C();
         crc.update(key);
-        crc.update(record, DIGEST_AT, Long.BYTES);
+        crc.update(row, DIGEST_AT, Long.BYTES);
         crc.update(state, offset, state.length - offset);
         return (int) crc.getValue();
     }

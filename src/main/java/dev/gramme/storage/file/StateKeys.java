@@ -18,7 +18,7 @@ import java.util.Arrays;
  * with a sort key:     token  "orders/256"  0  name  0 1  sort key
  * </pre>
  *
- * <p>In the second form, each zero within the name is written as the bytes 0 255. The slash is {@link Key#RECORD_MARK},
+ * <p>In the second form, each zero within the name is written as the bytes 0 255. The slash is {@link Key#RECORD_MARKER},
  * and 256 is Q, the number of partitions, in decimal digits. Q is stored because the token of such a key depends on it.
  * Below, "bucket" and "name" mean all that stands before and after the first zero that follows the token, except in
  * {@link #bucket} and {@link #bucketEnd}, which stop at the slash.
@@ -87,7 +87,7 @@ public final class StateKeys {
     /** Whether these bytes of {@link #of(Key)} have a sort key. */
     public static boolean hasSortKey(byte[] bytes) {
         int end = bucketEnd(bytes);
-        return end < bytes.length && bytes[end] == Key.RECORD_MARK;
+        return end < bytes.length && bytes[end] == Key.RECORD_MARKER;
     }
 
     /**
@@ -96,7 +96,7 @@ public final class StateKeys {
      */
     private static int bucketEnd(byte[] bytes) {
         int end = TOKEN_BYTES;
-        while (end < bytes.length && bytes[end] != 0 && bytes[end] != Key.RECORD_MARK) {
+        while (end < bytes.length && bytes[end] != 0 && bytes[end] != Key.RECORD_MARKER) {
             end++;
         }
         return end;

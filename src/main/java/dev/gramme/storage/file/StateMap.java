@@ -35,15 +35,15 @@ final class StateMap {
         }
     }
 
-    VersionSet decode(byte[] key, byte[] record) {
-        byte[] id = StateFormat.largeStateId(record);
+    VersionSet decode(byte[] key, byte[] row) {
+        byte[] id = StateFormat.largeStateId(row);
         byte[] large;
         try {
             large = id == null ? null : largeStates.get(id);
         } catch (RuntimeException damaged) {
             throw unreadable(key, damaged);
         }
-        return StateFormat.decode(file, key, record, large);
+        return StateFormat.decode(file, key, row, large);
     }
 
     /** A cursor before {@code first}, or before the key that follows it. */

@@ -7,7 +7,7 @@
  *
  * <p><b>Versions.</b> Each commit adds a version to the file. After a power failure MVStore may open one that was only
  * partly written, and it opens a truncated file at an older version without an error. So {@link StateFile.FileVersion}
- * says which version to open and where it lies, and {@link MarkedVersions} protects it.
+ * says which version to open and where it lies, and {@link CheckpointedVersions} protects it.
  *
  * <p>For example, the checkpoint's mark names version 8 of {@code hints.mv}, at block 120. The next commit writes
  * version 9 without overwriting any page of version 8, and the power fails before the next mark. The node then opens

@@ -6,14 +6,14 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.file.BrokenFileException;
-import dev.gramme.storage.file.CopyRoom;
+import dev.gramme.storage.file.RewriteRoom;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.file.StateKeys.HintId;
-import dev.gramme.storage.file.StoreCopy;
+import dev.gramme.storage.file.StoreRewrite;
 import dev.gramme.storage.memory.PackedMap;
 import java.io.Closeable;
 import java.io.IOException;
@@ -42,7 +42,7 @@ public final class HintFile {
     private static final int CACHE_MEGABYTES = 4;
 
     /** The map that holds the states. */
-    public static final String RECORDS = "records";
+    public static final String ROWS = "records";
 
     private final StorageContext context;
     private final Path path;
@@ -55,13 +55,13 @@ public final class HintFile {
     private volatile StateFile.@Nullable FileVersion validVersion;
 
     /** The compaction in progress. */
-    private @Nullable HintCopy copy;
+    private @Nullable HintRewrite rewrite;
     /** Lets checkpoints and the parts of a copy take turns. This object's lock, which is taken second, is not fair. */
     private final Lock turns = new ReentrantLock(/* fair= */ true);
 
-    private final CopyRoom copyRoom = new CopyRoom();
+    private final RewriteRoom rewriteRoom = new RewriteRoom();
     private volatile long liveBytes;
-    private volatile long records;
+    private volatile long rows;
 
     /**
      * @param validVersion the version that counts, as the last checkpoint left it; null if there was none
@@ -72,7 +72,7 @@ public final class HintFile {
         this.context = context;
         this.path = context.directory().hintsFile();
         this.onDamage = onDamage;
-        Files.deleteIfExists(StoreCopy.of(path));
+        Files.deleteIfExists(StoreRewrite.of(path));
         boolean isMissing = validVersion != null && Files.notExists(path);
         this.validVersion = isMissing ? null : validVersion;
         if (isMissing) {
@@ -236,7 +236,7 @@ public final class HintFile {
         if (!found.equals(expected)) {
             // The file is newer than expected: a copy has taken its place, or an older release has written it. That
             // version may not be fsynced, so fsync it before it counts.
-            file.force();
+            file.fsync();
             validVersion = found;
         }
         return file;
@@ -254,7 +254,7 @@ public final class HintFile {
 
     private StateFile open(StateFile.FileVersion version) {
         return StateFile.open(
-                path, context.disk().storeName(path), version, CACHE_MEGABYTES, RECORDS, context.buffers());
+                path, context.disk().storeName(path), version, CACHE_MEGABYTES, ROWS, context.buffers());
     }
 
     /** The valid version; null if there is none. */
@@ -299,7 +299,7 @@ public final class HintFile {
         }
         validVersion = null;
         liveBytes = 0;
-        records = 0;
+        rows = 0;
         context.unavailableFiles().forget(path);
         onDamage.accept(broken.getMessage() + " (the file is " + fate + ")");
     }
@@ -321,17 +321,17 @@ public final class HintFile {
             for (PackedMap.Entry change : changes) {
                 MemtableEntry hint = new MemtableEntry(change.value());
                 file.put(change.key(), hint);
-                if (copy != null) {
-                    copy.changed(change.key(), hint);
+                if (rewrite != null) {
+                    rewrite.changed(change.key(), hint);
                 }
             }
             // Keeps the commit from overwriting the version that the mark names. The hint file's number there follows
             // those of the partitions.
-            context.marked().beforeCommit(context.partitions(), file);
+            context.checkpointed().beforeCommit(context.partitions(), file);
             validVersion = file.commit();
             measure(file);
-            if (copy != null) {
-                copy.committed();
+            if (rewrite != null) {
+                rewrite.committed();
             }
             context.unavailableFiles().used(path);
             stored = true;
@@ -345,7 +345,7 @@ public final class HintFile {
 
     private void measure(StateFile file) {
         liveBytes = file.liveBytes();
-        records = file.fileVersion().records();
+        rows = file.fileVersion().rows();
     }
 
     /** Estimates the file's size at the last checkpoint, without what was replaced. From any thread. */
@@ -354,14 +354,14 @@ public final class HintFile {
     }
 
     /** How many hints the file had at the last checkpoint. From any thread. */
-    long records() {
-        return records;
+    long rows() {
+        return rows;
     }
 
     /** Whether the file is open, and {@code times} as large as its live data. It waits for a write in progress. */
     public synchronized boolean isWorthCompacting(double times) {
         StateFile file = open;
-        return file != null && copy == null && StoreCopy.isWorthwhile(file.bytes(), liveBytes, times);
+        return file != null && rewrite == null && StoreRewrite.isWorthwhile(file.bytes(), liveBytes, times);
     }
 
     /**
@@ -369,33 +369,33 @@ public final class HintFile {
      * false if the file is closed, before or meanwhile, or if {@code pace} gave up. One thread at a time may call this.
      */
     @SuppressWarnings("try") // The blocks only need to be held.
-    public boolean compact(StoreCopy.Pace pace) throws IOException {
+    public boolean compact(StoreRewrite.Pace pace) throws IOException {
         StateFile file = open;
         if (file == null) {
             return false;
         }
-        try (Closeable blocks = StoreCopy.holdBlocks(path);
-                HintCopy begun = new HintCopy(file, context)) {
-            setCopy(begun);
-            copyRoom.reserve(begun.path(), liveBytes);
+        try (Closeable blocks = StoreRewrite.holdBlocks(path);
+                HintRewrite begun = new HintRewrite(file, context)) {
+            setRewrite(begun);
+            rewriteRoom.reserve(begun.path(), liveBytes);
             try {
-                return copyAndReplace(file, begun, pace);
+                return rewriteAndReplace(file, begun, pace);
             } finally {
-                copyRoom.release();
-                setCopy(null);
+                rewriteRoom.release();
+                setRewrite(null);
             }
         }
     }
 
-    public CopyRoom.Use copyRoom() {
-        return copyRoom.measure();
+    public RewriteRoom.Use rewriteRoom() {
+        return rewriteRoom.measure();
     }
 
-    private synchronized void setCopy(@Nullable HintCopy running) {
-        copy = running;
+    private synchronized void setRewrite(@Nullable HintRewrite running) {
+        rewrite = running;
     }
 
-    private boolean copyAndReplace(StateFile file, HintCopy running, StoreCopy.Pace pace) throws IOException {
+    private boolean rewriteAndReplace(StateFile file, HintRewrite running, StoreRewrite.Pace pace) throws IOException {
         long bytes;
         do {
             turns.lock();
@@ -418,10 +418,10 @@ public final class HintFile {
         return false;
     }
 
-    private void replace(StateFile file, HintCopy complete) throws IOException {
+    private void replace(StateFile file, HintRewrite complete) throws IOException {
         StateFile.FileVersion copied = complete.finish();
-        copy = null;
-        copyRoom.release();
+        rewrite = null;
+        rewriteRoom.release();
         close(file);
         context.disk().replace(complete.path(), path);
         // A power failure could still undo the rename. Make it durable before a mark can name the copy's version.

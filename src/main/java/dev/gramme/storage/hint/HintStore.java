@@ -81,7 +81,7 @@ public final class HintStore implements Hints {
     @Override
     public long bytes(NodeId owner) {
         long total = total(owner);
-        double entries = Math.max(Math.max(1, total), file.records() + recentHints.get());
+        double entries = Math.max(Math.max(1, total), file.rows() + recentHints.get());
         return (long) (total / entries * (file.liveBytes() + recent.bytes()));
     }
 
@@ -136,10 +136,10 @@ public final class HintStore implements Hints {
 
     /** @param state null to record a removal, which hides the hint in the file */
     private void put(HintId id, @Nullable VersionSet state) {
-        byte[] record = StateKeys.of(id);
-        byte[] before = recent.get(record, MemtableEntry.HEADER_BYTES);
+        byte[] rowKey = StateKeys.of(id);
+        byte[] before = recent.get(rowKey, MemtableEntry.HEADER_BYTES);
         // A flush may remove the earlier entry in between, and then counts that itself.
-        boolean isNew = recent.put(record, MemtableEntry.sharing(state).slices());
+        boolean isNew = recent.put(rowKey, MemtableEntry.sharing(state).slices());
         boolean replacesHint = !isNew && before != null && !new MemtableEntry(before).isRemoval();
         recentHints.addAndGet((state == null ? 0 : 1) - (replacesHint ? 1 : 0));
     }
@@ -158,10 +158,10 @@ public final class HintStore implements Hints {
         if (!hasAny(id.owner(), id.partition())) {
             return Presence.ABSENT;
         }
-        byte[] record = StateKeys.of(id);
-        byte[] newest = recent.get(record, MemtableEntry.HEADER_BYTES);
+        byte[] rowKey = StateKeys.of(id);
+        byte[] newest = recent.get(rowKey, MemtableEntry.HEADER_BYTES);
         try {
-            boolean present = newest != null ? !new MemtableEntry(newest).isRemoval() : file.contains(record);
+            boolean present = newest != null ? !new MemtableEntry(newest).isRemoval() : file.contains(rowKey);
             return present ? Presence.PRESENT : Presence.ABSENT;
         } catch (StoreBrokenException unavailable) {
             return Presence.UNKNOWN;
@@ -190,10 +190,10 @@ public final class HintStore implements Hints {
     }
 
     private @Nullable VersionSet read(HintId id) {
-        byte[] record = StateKeys.of(id);
-        byte[] newest = recent.get(record, PackedMap.WHOLE);
+        byte[] rowKey = StateKeys.of(id);
+        byte[] newest = recent.get(rowKey, PackedMap.WHOLE);
         if (newest == null) {
-            return file.read(record);
+            return file.read(rowKey);
         }
         MemtableEntry entry = new MemtableEntry(newest);
         return entry.isRemoval() ? null : entry.state();

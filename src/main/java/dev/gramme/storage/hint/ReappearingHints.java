@@ -34,9 +34,9 @@ public final class ReappearingHints {
      * Follows the changes of hints in a log record. Returns the callback to use for it, which calls {@code done} in the
      * end.
      */
-    public PersistCallback follow(List<Mutation> record, PersistCallback done) {
+    public PersistCallback follow(List<Mutation> logEntry, PersistCallback done) {
         List<Mutation> hints =
-                record.stream().filter(ReappearingHints::isOfHint).toList();
+                logEntry.stream().filter(ReappearingHints::isOfHint).toList();
         hints.forEach(this::begin);
         return outcome -> {
             hints.forEach(hint -> end(hint, outcome == PersistCallback.Outcome.DURABLE));

@@ -19,9 +19,9 @@ final class CommitInterval {
     private long lastNanos;
 
     /** Returns the minimum time from the start of a group of this many writes to the start of the next. */
-    long nanosAfter(int records, long nowNanos) {
+    long nanosAfter(int entries, long nowNanos) {
         double remembered = writers * Math.exp(Math.min(0, lastNanos - nowNanos) / DECAY_NANOS);
-        writers = Math.clamp(records, remembered, Math.clamp(remembered * MAX_GROWTH_PER_GROUP, 1, MAX_WRITERS));
+        writers = Math.clamp(entries, remembered, Math.clamp(remembered * MAX_GROWTH_PER_GROUP, 1, MAX_WRITERS));
         lastNanos = nowNanos;
         return (long) ((writers - 1) * NANOS_PER_WRITER);
     }

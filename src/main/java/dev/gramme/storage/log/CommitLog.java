@@ -45,7 +45,7 @@ public final class CommitLog implements AutoCloseable {
             Slices encoded,
             int mutations,
             int bytes,
-            boolean mustBeForced,
+            boolean mustBeFsynced,
             boolean freesSpace,
             List<Key> bases,
             PersistCallback done) {}
@@ -114,33 +114,33 @@ public final class CommitLog implements AutoCloseable {
      *
      * @return false if the queue is full. Then {@code done} is never called
      */
-    public boolean append(LogRecord record, PersistCallback done) {
-        List<Key> bases = record.bases();
-        return append(lacksBase(record, bases) ? record.whole() : record, bases, done);
+    public boolean append(LogEntry logEntry, PersistCallback done) {
+        List<Key> bases = logEntry.bases();
+        return append(lacksBase(logEntry, bases) ? logEntry.whole() : logEntry, bases, done);
     }
 
-    private boolean lacksBase(LogRecord record, List<Key> bases) {
-        return record.hasDeltas() && refusedBases.containsAny(bases);
+    private boolean lacksBase(LogEntry logEntry, List<Key> bases) {
+        return logEntry.hasDeltas() && refusedBases.containsAny(bases);
     }
 
-    private boolean append(LogRecord record, List<Key> bases, PersistCallback done) {
-        List<Mutation> mutations = record.mutations();
+    private boolean append(LogEntry logEntry, List<Key> bases, PersistCallback done) {
+        List<Mutation> mutations = logEntry.mutations();
         int bytes = MutationCodec.sizeHint(mutations);
-        Slices encoded = MutationCodec.encode(record);
+        Slices encoded = MutationCodec.encode(logEntry);
         boolean freesSpace =
-                record.states().isEmpty() && mutations.stream().allMatch(Mutation.DropPartition.class::isInstance);
+                logEntry.states().isEmpty() && mutations.stream().allMatch(Mutation.DropPartition.class::isInstance);
         synchronized (lock) {
             long maxBytes = bytes <= SMALL_BYTES ? maxQueuedBytes + maxQueuedBytes / 8 : maxQueuedBytes;
             boolean fits = queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxBytes;
             // While this record was being encoded, a full disk may have refused the base of one of its deltas. A replay
             // could not apply that delta, so refuse this record too. An empty queue takes a record of any size.
-            if (closing || (queuedMutations > 0 && !fits) || lacksBase(record, bases)) {
+            if (closing || (queuedMutations > 0 && !fits) || lacksBase(logEntry, bases)) {
                 refusedBases.refused(bases);
                 hasOverflowed = true;
                 return false;
             }
             queue.add(new Entry(
-                    encoded, mutations.size(), bytes, Mutation.mustBeForced(mutations), freesSpace, bases, done));
+                    encoded, mutations.size(), bytes, Mutation.mustBeFsynced(mutations), freesSpace, bases, done));
             refusedBases.queued(bases);
             queuedMutations += mutations.size();
             queuedBytes += bytes;
@@ -295,7 +295,7 @@ public final class CommitLog implements AutoCloseable {
             return PROBE_MILLIS;
         }
         if (!sync && writer.hasUnsynced()) {
-            long left = millisUntilForce();
+            long left = millisUntilFsync();
             return left <= 0 ? -1 : left;
         }
         return 0;
@@ -318,17 +318,17 @@ public final class CommitLog implements AutoCloseable {
 
     private void idle() {
         writer.probe();
-        forceIfDue();
+        fsyncIfDue();
         reportStatus();
     }
 
-    private long millisUntilForce() {
+    private long millisUntilFsync() {
         return intervalMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - writer.firstUnsyncedNanos());
     }
 
-    private void forceIfDue() {
-        if (!sync && writer.hasUnsynced() && millisUntilForce() <= 0) {
-            writer.force();
+    private void fsyncIfDue() {
+        if (!sync && writer.hasUnsynced() && millisUntilFsync() <= 0) {
+            writer.fsync();
         }
     }
 
@@ -371,9 +371,9 @@ public final class CommitLog implements AutoCloseable {
         for (Entry entry : group) {
             frame.add(entry.encoded());
         }
-        boolean force = sync || group.stream().anyMatch(Entry::mustBeForced);
-        PersistCallback.Outcome outcome = writer.commit(frame, force, intoReserve);
-        forceIfDue();
+        boolean fsync = sync || group.stream().anyMatch(Entry::mustBeFsynced);
+        PersistCallback.Outcome outcome = writer.commit(frame, fsync, intoReserve);
+        fsyncIfDue();
         return outcome;
     }
 

@@ -37,11 +37,11 @@ final class FrameBuffer {
      *
      * @param salt the segment's secret number, by which recovery recognizes its frames
      * @param frame the frame's sequence number
-     * @param forced the last frame of the segment that is known to be fsynced; 0 if none is
+     * @param fsynced the last frame of the segment that is known to be fsynced; 0 if none is
      * @return what to write
      */
-    ByteBuffer seal(long salt, long frame, long forced) {
-        LogFormat.sealFrame(buffer, LogFormat.HEADER_BYTES, salt, frame, forced);
+    ByteBuffer seal(long salt, long frame, long fsynced) {
+        LogFormat.sealFrame(buffer, LogFormat.HEADER_BYTES, salt, frame, fsynced);
         return buffer.flip().position(LogFormat.HEADER_BYTES);
     }
 

@@ -41,7 +41,7 @@ public final class LogFormat {
 
     public static final int HEADER_BYTES = 40;
     public static final int FRAME_HEADER_BYTES = 32;
-    static final int MARK_BYTES = FRAME_HEADER_BYTES;
+    static final int MARKER_BYTES = FRAME_HEADER_BYTES;
     private static final int UNSALTED_FRAME_HEADER_BYTES = 24;
     public static final String SUFFIX = ".log";
 
@@ -50,7 +50,7 @@ public final class LogFormat {
     // Offsets within a frame's header, which begins with the length. The checksum covers everything from the number on.
     private static final int FRAME_CRC_AT = 4;
     static final int FRAME_NUMBER_AT = 8;
-    static final int FORCED_FRAME_AT = 16;
+    static final int FSYNCED_FRAME_AT = 16;
     private static final int FRAME_SALT_AT = 24;
 
     private LogFormat() {}
@@ -105,20 +105,20 @@ public final class LogFormat {
     /**
      * Completes the frame whose payload lies in {@code out}, from {@code start + FRAME_HEADER_BYTES} to its position.
      */
-    static void sealFrame(ByteBuffer out, int start, long salt, long frame, long forced) {
+    static void sealFrame(ByteBuffer out, int start, long salt, long frame, long fsynced) {
         out.putInt(start, out.position() - start - FRAME_HEADER_BYTES);
         out.putLong(start + FRAME_NUMBER_AT, frame);
-        out.putLong(start + FORCED_FRAME_AT, forced);
+        out.putLong(start + FSYNCED_FRAME_AT, fsynced);
         out.putLong(start + FRAME_SALT_AT, salt);
         out.putInt(start + FRAME_CRC_AT, crc(out, start + FRAME_NUMBER_AT, out.position() - start - FRAME_NUMBER_AT));
     }
 
     /** Writes an fsync mark at {@code position}, if the disk allows it. Frame {@code forced} must be durable. */
-    static void writeMark(Disk.LogFile file, long position, long salt, long forced) {
-        ByteBuffer mark = ByteBuffer.allocate(MARK_BYTES).position(MARK_BYTES);
-        sealFrame(mark, 0, salt, 0, forced);
+    static void writeMarker(Disk.LogFile file, long position, long salt, long fsynced) {
+        ByteBuffer marker = ByteBuffer.allocate(MARKER_BYTES).position(MARKER_BYTES);
+        sealFrame(marker, 0, salt, 0, fsynced);
         try {
-            file.write(mark.flip(), position);
+            file.write(marker.flip(), position);
         } catch (IOException failure) {
             // The frames are durable without it. If the disk is full or broken, the next frame reports that.
         }
@@ -155,7 +155,7 @@ public final class LogFormat {
          */
         boolean isBegun(ByteBuffer in, int offset, long number) {
             return in.limit() - offset >= headerBytes
-                    && !isMark(in, offset)
+                    && !isMarker(in, offset)
                     && (in.getLong(offset + FRAME_NUMBER_AT) == number
                             || (hasSalt() && in.getLong(offset + FRAME_SALT_AT) == salt));
         }
@@ -165,13 +165,13 @@ public final class LogFormat {
         }
 
         /** Whether an fsync mark starts at {@code offset}. */
-        boolean isMark(ByteBuffer in, int offset) {
+        boolean isMarker(ByteBuffer in, int offset) {
             return hasSalt()
-                    && in.limit() - offset >= MARK_BYTES
+                    && in.limit() - offset >= MARKER_BYTES
                     && in.getLong(offset + FRAME_SALT_AT) == salt
                     && in.getInt(offset) == 0
                     && in.getInt(offset + FRAME_CRC_AT)
-                            == crc(in, offset + FRAME_NUMBER_AT, MARK_BYTES - FRAME_NUMBER_AT);
+                            == crc(in, offset + FRAME_NUMBER_AT, MARKER_BYTES - FRAME_NUMBER_AT);
         }
 
         /** Whether a whole frame starts at {@code offset} whose number lies between {@code least} and {@code most}. */

@@ -5,7 +5,7 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *   <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
  * </ul>
  *
- * <p>Frames are numbered consecutively across segments. The {@link LogEndMark} shows whether whole segments were lost.
+ * <p>Frames are numbered consecutively across segments. The {@link LogEndMarker} shows whether whole segments were lost.
  */
 public final class LogRecovery {
     /** More frames than a log can have. It bounds the search for a whole frame behind a broken one. */
@@ -70,9 +70,9 @@ public final class LogRecovery {
      * The rest of a segment behind a broken part.
      *
      * @param frameOffset where the next whole frame begins; -1 if there is none
-     * @param forcedFrame the log is known to have been fsynced at least up to this frame; 0 if nothing is known
+     * @param fsyncedFrame the log is known to have been fsynced at least up to this frame; 0 if nothing is known
      */
-    private record Remainder(int frameOffset, long forcedFrame) {
+    private record Remainder(int frameOffset, long fsyncedFrame) {
         static final Remainder NOTHING = new Remainder(-1, 0);
     }
 
@@ -80,7 +80,7 @@ public final class LogRecovery {
     private final Path directory;
     private final LogSalt salt;
     private final int partitions;
-    private final LogEndMark endMark;
+    private final LogEndMarker endMarker;
     private final Replay replay;
     private final List<Segment> segments = new ArrayList<>();
     private final List<String> damage = new ArrayList<>();
@@ -93,17 +93,17 @@ public final class LogRecovery {
     private LogFormat.Frames frames = new LogFormat.Frames(LogFormat.FRAME_HEADER_BYTES, 0);
 
     /** Up to this offset, a later frame says that the segment was fsynced. */
-    private int forcedEnd;
+    private int fsyncedEnd;
 
     private long mutations;
     private long cutBytes;
 
-    public LogRecovery(Disk disk, Path directory, LogSalt salt, int partitions, LogEndMark endMark, Replay replay) {
+    public LogRecovery(Disk disk, Path directory, LogSalt salt, int partitions, LogEndMarker endMarker, Replay replay) {
         this.disk = disk;
         this.directory = directory;
         this.salt = salt;
         this.partitions = partitions;
-        this.endMark = endMark;
+        this.endMarker = endMarker;
         this.replay = replay;
     }
 
@@ -137,10 +137,10 @@ public final class LogRecovery {
             }
             expected = readSegment(file, number, i == files.size() - 1) ? number + 1 : number;
         }
-        if (endMark.lastSegment() >= expected) {
-            damage.add("the last log segments, " + expected + " to " + endMark.lastSegment() + ", are missing in "
+        if (endMarker.lastSegment() >= expected) {
+            damage.add("the last log segments, " + expected + " to " + endMarker.lastSegment() + ", are missing in "
                     + directory);
-            expected = endMark.lastSegment() + 1;
+            expected = endMarker.lastSegment() + 1;
         }
         return new Result(
                 Math.max(1, expected), Math.max(1, nextFrame), segments, mutations, cutBytes, damage, damagedSegments);
@@ -160,7 +160,7 @@ public final class LogRecovery {
 
     /** Deletes a segment without frames at the log's end. */
     private void deleteUnused(Path file) throws IOException {
-        endMark.endBefore(LogFormat.numberOf(file));
+        endMarker.endBefore(LogFormat.numberOf(file));
         Files.delete(file);
     }
 
@@ -180,7 +180,7 @@ public final class LogRecovery {
         frames = header.valid() ? LogFormat.frames(header, salt) : LogFormat.framesWithoutHeader(in, salt, number);
         if (header.valid()) {
             expectFrame(header.firstFrame(), file);
-        } else if (last && search(in, LogFormat.HEADER_BYTES).forcedFrame() == 0) {
+        } else if (last && search(in, LogFormat.HEADER_BYTES).fsyncedFrame() == 0) {
             // The header is torn, and nothing was ever fsynced: the crash interrupted the segment's first write.
             cutBytes += headerBytes(in);
             deleteUnused(file);
@@ -189,11 +189,11 @@ public final class LogRecovery {
             reportDamage(file, "log segment " + file + " has a damaged header at byte 0");
         }
         segment = number;
-        forcedEnd = 0;
+        fsyncedEnd = 0;
         int end = readFrames(file, in, last);
         // An earlier segment was fsynced when it was finished, so it needs work only if more than the fsync mark
         // follows its frames.
-        if (last || end + LogFormat.MARK_BYTES < in.limit()) {
+        if (last || end + LogFormat.MARKER_BYTES < in.limit()) {
             settle(file, in, end);
         }
         segments.add(new Segment(number, file, end));
@@ -220,7 +220,7 @@ public final class LogRecovery {
             int next = remainder.frameOffset();
             // Without proof that the expected frame was fsynced, the segment ends here. If a whole frame follows in a
             // finished segment, that is damage all the same, because a segment is fsynced before the next begins.
-            if (remainder.forcedFrame() < broken) {
+            if (remainder.fsyncedFrame() < broken) {
                 if (!last && next >= 0) {
                     reportDamage(file, "log segment " + file + " is damaged at byte " + offset);
                 }
@@ -231,7 +231,7 @@ public final class LogRecovery {
             }
             // A later frame or fsync mark proves that the broken frame was fsynced, so acknowledged writes are lost.
             // Report that, and go on at the next whole frame, if there is one.
-            nextFrame = next < 0 ? remainder.forcedFrame() + 1 : in.getLong(next + LogFormat.FRAME_NUMBER_AT);
+            nextFrame = next < 0 ? remainder.fsyncedFrame() + 1 : in.getLong(next + LogFormat.FRAME_NUMBER_AT);
             reportDamage(
                     file,
                     "log segment " + file + " is damaged from byte " + offset + " to "
@@ -264,9 +264,9 @@ public final class LogRecovery {
         }
         // If the previous frame was fsynced before this one was written, everything before this offset is durable.
         if (offset > LogFormat.HEADER_BYTES
-                && in.getLong(offset + LogFormat.FORCED_FRAME_AT)
+                && in.getLong(offset + LogFormat.FSYNCED_FRAME_AT)
                         == in.getLong(offset + LogFormat.FRAME_NUMBER_AT) - 1) {
-            forcedEnd = offset;
+            fsyncedEnd = offset;
         }
         nextFrame = in.getLong(offset + LogFormat.FRAME_NUMBER_AT) + 1;
         return offset + frames.headerBytes() + length;
@@ -277,21 +277,21 @@ public final class LogRecovery {
         long expected = Math.max(1, nextFrame);
         long end = from + withoutTrailingZeros(in, from);
         int frameOffset = -1;
-        long forced = 0;
+        long fsynced = 0;
         int offset = from;
-        while (offset < end && (frameOffset < 0 || forced < expected)) {
+        while (offset < end && (frameOffset < 0 || fsynced < expected)) {
             boolean isFrame = frames.isFrame(in, offset, expected, expected + MAX_FRAMES);
             if (isFrame && frameOffset < 0) {
                 frameOffset = offset;
             }
-            if (isFrame || frames.isMark(in, offset)) {
-                forced = Math.max(forced, in.getLong(offset + LogFormat.FORCED_FRAME_AT));
+            if (isFrame || frames.isMarker(in, offset)) {
+                fsynced = Math.max(fsynced, in.getLong(offset + LogFormat.FSYNCED_FRAME_AT));
                 offset += frames.headerBytes() + in.getInt(offset);
             } else {
                 offset++;
             }
         }
-        return new Remainder(frameOffset, forced);
+        return new Remainder(frameOffset, fsynced);
     }
 
     /** Counts the bytes from {@code from} on, without the zeros at the end, which are room for later frames. */
@@ -321,10 +321,10 @@ public final class LogRecovery {
         }
         try (Disk.LogFile open = disk.open(file)) {
             open.truncate(end);
-            open.write(in.slice(forcedEnd, end - forcedEnd), forcedEnd);
-            open.force();
+            open.write(in.slice(fsyncedEnd, end - fsyncedEnd), fsyncedEnd);
+            open.fsync();
             if (frames.hasSalt()) {
-                LogFormat.writeMark(open, end, frames.salt(), nextFrame - 1);
+                LogFormat.writeMarker(open, end, frames.salt(), nextFrame - 1);
             }
         }
     }

@@ -3,7 +3,7 @@ package dev.gramme.storage.log;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.UnavailableFiles;
@@ -40,7 +40,7 @@ public final class LogWriter {
     /** When the oldest frame that still needs an fsync was written. */
     private long firstUnsyncedNanos;
 
-    private volatile long forces;
+    private volatile long fsyncs;
     private volatile String broken = "";
 
     public LogWriter(
@@ -48,7 +48,7 @@ public final class LogWriter {
             Path directory,
             StorageSettings settings,
             LogSalt salt,
-            LogEndMark endMark,
+            LogEndMarker endMarker,
             UnavailableFiles unavailableFiles,
             LogRecovery.Result recovered)
             throws IOException {
@@ -64,11 +64,11 @@ public final class LogWriter {
         this.nextSegment = new NextSegment(
                 spares,
                 directory,
-                endMark,
+                endMarker,
                 (int) Math.min(OpenSegment.AHEAD_BYTES, settings.segmentBytes()),
                 recovered.nextSegment());
         this.open = new OpenSegment(
-                directory, settings.segmentBytes(), salt, endMark, unavailableFiles, spares, nextSegment, recovered);
+                directory, settings.segmentBytes(), salt, endMarker, unavailableFiles, spares, nextSegment, recovered);
     }
 
     /** Whether the disk has no room. From any thread. */
@@ -87,8 +87,8 @@ public final class LogWriter {
     }
 
     /** How often the log was fsynced since the node started. From any thread. */
-    public long forces() {
-        return forces;
+    public long fsyncs() {
+        return fsyncs;
     }
 
     /** From any thread. */
@@ -138,12 +138,12 @@ public final class LogWriter {
     /**
      * Writes the buffered mutations as one frame.
      *
-     * @param force whether to fsync it too
+     * @param fsync whether to fsync it too
      * @param intoReserve whether to write even if the log is full, into the space that it normally leaves free
      * @return {@code DURABLE} if it was written, even without an fsync; {@code FULL} if it was refused for now;
      *     {@code BROKEN} if the log has failed permanently
      */
-    PersistCallback.Outcome commit(FrameBuffer buffer, boolean force, boolean intoReserve) {
+    PersistCallback.Outcome commit(FrameBuffer buffer, boolean fsync, boolean intoReserve) {
         if (!broken.isEmpty()) {
             return PersistCallback.Outcome.BROKEN;
         }
@@ -171,25 +171,25 @@ public final class LogWriter {
             firstUnsyncedNanos = System.nanoTime();
         }
         open.countFrame();
-        return !force || force() ? PersistCallback.Outcome.DURABLE : PersistCallback.Outcome.BROKEN;
+        return !fsync || fsync() ? PersistCallback.Outcome.DURABLE : PersistCallback.Outcome.BROKEN;
     }
 
     /** Fsyncs all frames. Returns whether that succeeded. */
-    boolean force() {
+    boolean fsync() {
         if (!open.hasFile() || !broken.isEmpty()) {
             return broken.isEmpty();
         }
         fsyncTimes.begin(System.nanoTime());
         try {
-            open.force();
+            open.fsync();
         } catch (IOException failure) {
             breakDown("fsync of " + open.path() + " failed: " + failure);
             return false;
         } finally {
             fsyncTimes.end(System.nanoTime());
         }
-        forces++;
-        open.markForced();
+        fsyncs++;
+        open.markFsynced();
         return true;
     }
 
@@ -244,7 +244,7 @@ public final class LogWriter {
         if (!open.hasFile() || open.position() == 0) {
             return;
         }
-        if (hasUnsynced() && !force()) {
+        if (hasUnsynced() && !fsync()) {
             return;
         }
         try {

@@ -49,10 +49,10 @@ public final class MutationCodec {
     private MutationCodec() {}
 
     /** Encodes the mutations of one log record, without copying large states. */
-    public static Slices encode(LogRecord record) {
+    public static Slices encode(LogEntry logEntry) {
         SliceWriter out = new SliceWriter();
-        Iterator<MemtableEntry> states = record.states().iterator();
-        for (Mutation mutation : record.mutations()) {
+        Iterator<MemtableEntry> states = logEntry.states().iterator();
+        for (Mutation mutation : logEntry.mutations()) {
             write(out, mutation, states);
         }
         return out.toSlices();

@@ -1,7 +1,7 @@
 package dev.gramme.storage.log;
 
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * normally fsyncs once per frame. The first frame of an unprepared file takes four fsyncs: the file, its directory, and
  * two to replace the end mark. This class does that work in advance.
  *
- * <p>The end mark ({@link LogEndMark}) must never name a file that a crash can take away, or recovery would report
+ * <p>The end mark ({@link LogEndMarker}) must never name a file that a crash can take away, or recovery would report
  * damage. So it is raised after the new file is durable, and lowered before the file is deleted. Recovery itself
  * deletes a prepared segment that got no frames.
  *
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class NextSegment {
     private final SpareSegments spares;
     private final Path directory;
-    private final LogEndMark endMark;
+    private final LogEndMarker endMarker;
     private final int bytes;
     /** The number of the prepared segment, or of the one to prepare if there is none. */
     private long number;
@@ -38,10 +38,10 @@ final class NextSegment {
     private boolean closed;
 
     /** @param bytes the size of a new file */
-    NextSegment(SpareSegments spares, Path directory, LogEndMark endMark, int bytes, long number) {
+    NextSegment(SpareSegments spares, Path directory, LogEndMarker endMarker, int bytes, long number) {
         this.spares = spares;
         this.directory = directory;
-        this.endMark = endMark;
+        this.endMarker = endMarker;
         this.bytes = bytes;
         this.number = number;
     }
@@ -75,10 +75,10 @@ final class NextSegment {
             // Size 0 means a new file. A recycled one has its space already, and was fsynced when it became a spare.
             if (created.bytes() == 0) {
                 created.file().writeZeros(bytes, 0);
-                created.file().force();
+                created.file().fsync();
             }
             Disk.fsyncRealDirectory(directory);
-            endMark.write(number);
+            endMarker.write(number);
             return created.bytes() > 0 ? created : new SpareSegments.Blank(created.file(), bytes, bytes);
         } catch (IOException failure) {
             created.file().close();
@@ -162,7 +162,7 @@ final class NextSegment {
 
     private void delete() throws IOException {
         // The mark first: after a crash in between, it must not name a missing file.
-        endMark.endBefore(number);
+        endMarker.endBefore(number);
         spares.deleteUnused(LogFormat.file(directory, number));
     }
 }

@@ -1,7 +1,7 @@
 package dev.gramme.storage.log;
 
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class OpenSegment {
     private final Path directory;
     private final long maxSegmentBytes;
     private final LogSalt salt;
-    private final LogEndMark endMark;
+    private final LogEndMarker endMarker;
     private final UnavailableFiles unavailableFiles;
     private final SpareSegments spares;
     private final NextSegment nextSegment;
@@ -52,7 +52,7 @@ final class OpenSegment {
     /** The number of this segment's first frame. */
     private long firstFrame;
     /** The number of the last frame that was fsynced. */
-    private long forcedFrame;
+    private long fsyncedFrame;
 
     private volatile long segment;
     private volatile long openBytes;
@@ -63,7 +63,7 @@ final class OpenSegment {
             Path directory,
             long maxSegmentBytes,
             LogSalt salt,
-            LogEndMark endMark,
+            LogEndMarker endMarker,
             UnavailableFiles unavailableFiles,
             SpareSegments spares,
             NextSegment nextSegment,
@@ -71,13 +71,13 @@ final class OpenSegment {
         this.directory = directory;
         this.maxSegmentBytes = maxSegmentBytes;
         this.salt = salt;
-        this.endMark = endMark;
+        this.endMarker = endMarker;
         this.unavailableFiles = unavailableFiles;
         this.spares = spares;
         this.nextSegment = nextSegment;
         this.segment = recovered.nextSegment();
         this.frame = recovered.nextFrame();
-        this.forcedFrame = frame - 1;
+        this.fsyncedFrame = frame - 1;
     }
 
     long number() {
@@ -113,7 +113,7 @@ final class OpenSegment {
     }
 
     boolean hasUnsynced() {
-        return forcedFrame < frame - 1;
+        return fsyncedFrame < frame - 1;
     }
 
     boolean wouldOverflow(FrameBuffer buffer) {
@@ -131,7 +131,7 @@ final class OpenSegment {
         // fsynced frame of this segment, or 0 if there is none.
         ByteBuffer sealed = isNew
                 ? buffer.sealFirst(segment, segmentSalt, frame)
-                : buffer.seal(segmentSalt, frame, forcedFrame < firstFrame ? 0 : forcedFrame);
+                : buffer.seal(segmentSalt, frame, fsyncedFrame < firstFrame ? 0 : fsyncedFrame);
         long end = position + sealed.remaining();
         target.write(sealed, position);
         writtenBytes += (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES - position / BLOCK_BYTES * BLOCK_BYTES;
@@ -143,7 +143,7 @@ final class OpenSegment {
             // The file's name must be durable before the end mark names it, or a crash could look like a lost segment.
             if (!isPrepared) {
                 Disk.fsyncRealDirectory(directory);
-                endMark.write(segment);
+                endMarker.write(segment);
                 nextSegment.created();
             }
             unavailableFiles.used(directory);
@@ -178,15 +178,15 @@ final class OpenSegment {
         frame++;
     }
 
-    /** Fsyncs the file, which must exist. {@link #markForced} must follow if this succeeds. */
-    void force() throws IOException {
-        Objects.requireNonNull(file).force();
+    /** Fsyncs the file, which must exist. {@link #markFsynced} must follow if this succeeds. */
+    void fsync() throws IOException {
+        Objects.requireNonNull(file).fsync();
     }
 
     /** Notes that all frames are durable, and writes the fsync mark that tells recovery so. */
-    void markForced() {
-        forcedFrame = frame - 1;
-        LogFormat.writeMark(Objects.requireNonNull(file), position, segmentSalt, forcedFrame);
+    void markFsynced() {
+        fsyncedFrame = frame - 1;
+        LogFormat.writeMarker(Objects.requireNonNull(file), position, segmentSalt, fsyncedFrame);
     }
 
     /**
@@ -199,8 +199,8 @@ final class OpenSegment {
             open.truncate(position);
             allocated = position;
             // The failed frame began where the fsync mark was.
-            if (position > 0 && forcedFrame >= firstFrame) {
-                LogFormat.writeMark(open, position, segmentSalt, forcedFrame);
+            if (position > 0 && fsyncedFrame >= firstFrame) {
+                LogFormat.writeMarker(open, position, segmentSalt, fsyncedFrame);
             }
             return;
         }
@@ -218,7 +218,7 @@ final class OpenSegment {
         // Unused zeros are cut off, because many short segments may pile up while a partition's file is unavailable.
         // A recycled file with much room left keeps it for a later segment.
         if (allocated - position <= AHEAD_BYTES) {
-            open.truncate(position + LogFormat.MARK_BYTES);
+            open.truncate(position + LogFormat.MARKER_BYTES);
         }
         open.close();
         openBytes = 0;

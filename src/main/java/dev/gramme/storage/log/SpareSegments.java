@@ -69,7 +69,7 @@ final class SpareSegments {
         Files.move(old.file(), file, StandardCopyOption.ATOMIC_MOVE);
         try (Disk.LogFile open = disk.open(file)) {
             open.write(ByteBuffer.allocate(ERASED_BYTES), 0);
-            open.force();
+            open.fsync();
             spares.add(new Spare(file, Files.size(file)));
         } catch (IOException unusable) {
             // Nothing needs the file. If the disk is failing, the log's next fsync shows it.

@@ -10,10 +10,10 @@ import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Section;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Section;
+import dev.gramme.storage.sstable.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +62,7 @@ final class BackupScans {
         }
 
         @Override
-        public void add(Key key, RunEntry stored, Snapshot file) {
+        public void add(Key key, SstableEntry stored, Snapshot file) {
             add(key, stored.digest());
         }
 
@@ -107,7 +107,7 @@ final class BackupScans {
         }
 
         @Override
-        public void add(Key key, RunEntry stored, Snapshot file) {
+        public void add(Key key, SstableEntry stored, Snapshot file) {
             if (!skip(key)) {
                 page.add(key, stored, file);
             }
@@ -146,14 +146,14 @@ final class BackupScans {
 
         private boolean copyPage(RecentStates memtable) {
             StatePageBuilder page = new StatePageBuilder(null, maxBytes, ENTRY_BYTES);
-            for (PackedMap.Entry name : memtable.recordsByName().entries(from, false, PackedMap.WHOLE)) {
+            for (PackedMap.Entry name : memtable.rowKeysByName().entries(from, false, PackedMap.WHOLE)) {
                 if (page.isFull()) {
                     return false;
                 }
-                byte[] record = RecentStates.recordIn(name.value());
+                byte[] rowKey = RecentStates.rowKeyIn(name.value());
                 // A record that has left the memtable meanwhile is in the file.
-                if (memtable.get(record, PackedMap.WHOLE) instanceof MemtableEntry entry) {
-                    recent.add(new Recent(Bytes.of(name.key()), StateKeys.key(record), entry));
+                if (memtable.get(rowKey, PackedMap.WHOLE) instanceof MemtableEntry entry) {
+                    recent.add(new Recent(Bytes.of(name.key()), StateKeys.key(rowKey), entry));
                     page.add(recent.getLast().key(), entry);
                 }
             }
@@ -164,7 +164,7 @@ final class BackupScans {
         public ReplicaStore.Page with(@Nullable Snapshot file) {
             EntryCursor cursor = file == null ? EntryCursor.EMPTY : file.cursor(Section.RECORDS.key(from), false);
             StatePageBuilder page = new StatePageBuilder(null, maxBytes, ENTRY_BYTES);
-            RunEntry stored = cursor.next();
+            SstableEntry stored = cursor.next();
             int taken = 0;
             while (taken < recent.size() || stored != null) {
                 if (page.isFull()) {
@@ -182,7 +182,7 @@ final class BackupScans {
             return page.build(isRecentComplete);
         }
 
-        private int order(int taken, @Nullable RunEntry stored) {
+        private int order(int taken, @Nullable SstableEntry stored) {
             if (stored == null) {
                 return -1;
             }

@@ -8,9 +8,9 @@ import dev.gramme.storage.due.SearchedPartition;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Snapshot;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -59,9 +59,9 @@ final class BatchRead implements SearchedPartition {
 
     @Override
     public Iterator<Recent> recentByName(byte[] firstName, boolean withSortKey) {
-        PackedMap names = withSortKey ? memtable.recordsByName() : memtable.keysByName();
+        PackedMap names = withSortKey ? memtable.rowKeysByName() : memtable.keysByName();
         return recent(
-                names.entries(firstName, false, PackedMap.WHOLE), name -> recent(RecentStates.recordIn(name.value())));
+                names.entries(firstName, false, PackedMap.WHOLE), name -> recent(RecentStates.rowKeyIn(name.value())));
     }
 
     private static Iterator<Recent> recent(
@@ -71,17 +71,17 @@ final class BatchRead implements SearchedPartition {
                 .iterator();
     }
 
-    private @Nullable VersionSet recent(byte[] record) {
-        MemtableEntry newest = memtable.get(record, PackedMap.WHOLE);
+    private @Nullable VersionSet recent(byte[] rowKey) {
+        MemtableEntry newest = memtable.get(rowKey, PackedMap.WHOLE);
         return newest == null ? null : newest.state();
     }
 
     @Override
-    public VersionSet read(byte[] record, long wallMillis) {
-        if (recent(record) instanceof VersionSet newest) {
+    public VersionSet read(byte[] rowKey, long wallMillis) {
+        if (recent(rowKey) instanceof VersionSet newest) {
             return newest;
         }
-        RunEntry entry = fetch(record);
+        SstableEntry entry = fetch(rowKey);
         return file == null || entry == null ? VersionSet.EMPTY : file.stateOrStubs(entry, wallMillis);
     }
 
@@ -93,10 +93,10 @@ final class BatchRead implements SearchedPartition {
         return this::keep;
     }
 
-    private @Nullable RunEntry fetch(byte[] record) {
-        RunEntry entry = lookups == null ? null : lookups.find(record);
-        if (entry != null && entry.kind() == RunEntry.Kind.PLAIN) {
-            fetched.add(Map.entry(record, new MemtableEntry(entry.value())));
+    private @Nullable SstableEntry fetch(byte[] rowKey) {
+        SstableEntry entry = lookups == null ? null : lookups.find(rowKey);
+        if (entry != null && entry.kind() == SstableEntry.Kind.PLAIN) {
+            fetched.add(Map.entry(rowKey, new MemtableEntry(entry.value())));
             fetchedBytes += entry.value().length;
         }
         return entry;

@@ -8,7 +8,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

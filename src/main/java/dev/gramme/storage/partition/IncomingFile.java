@@ -1,15 +1,15 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.StateFile;
-import dev.gramme.storage.file.StoreCopy;
-import dev.gramme.storage.run.FileCopy;
-import dev.gramme.storage.run.FileImport;
-import dev.gramme.storage.run.Progress;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.file.StoreRewrite;
+import dev.gramme.storage.sstable.FileRewrite;
+import dev.gramme.storage.sstable.FileImport;
+import dev.gramme.storage.sstable.Progress;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving side of a {@linkplain BulkFiles transfer by file}. A new owner gets a whole partition this way, and
+ * The receiving side of a {@linkplain TransferredFiles transfer by file}. A new owner gets a whole partition this way, and
  * writes the pieces into a temporary file. To install that, it first adds the states that this node has for the
  * partition, and then renames it over the partition's own file. After a crash, the next start deletes an unfinished
  * one.
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The installation fails if the partition is dropped, loses data or has tombstones purged in between, because the
  * received file could bring removed keys back.
  */
-final class IncomingFile implements BulkStore.Incoming {
+final class IncomingFile implements FileTransferStore.Incoming {
     private static final System.Logger LOG = System.getLogger(IncomingFile.class.getName());
 
     /** Writers may keep up with the catch-ups, and must not delay the installation forever. */
@@ -43,7 +43,7 @@ final class IncomingFile implements BulkStore.Incoming {
     private final StateStore states;
     private final PartitionFiles files;
     private final Path path;
-    private @Nullable FileCopy copy;
+    private @Nullable FileRewrite rewrite;
     private @Nullable FileImport contents;
 
     IncomingFile(int partition, StateStore states, PartitionFiles files) {
@@ -51,20 +51,20 @@ final class IncomingFile implements BulkStore.Incoming {
         this.states = states;
         this.files = files;
         Path own = files.context().partitionFile(partition);
-        this.path = StoreCopy.of(own.resolveSibling(own.getFileName() + ".bulk"));
+        this.path = StoreRewrite.of(own.resolveSibling(own.getFileName() + ".bulk"));
     }
 
     @Override
-    public void add(BulkStore.Piece piece) {
+    public void add(FileTransferStore.Piece piece) {
         try {
             requireRoom(files.known().bytes(partition));
             if (contents == null) {
-                copy = new FileCopy(path, files.context());
-                contents = new FileImport(copy);
+                rewrite = new FileRewrite(path, files.context());
+                contents = new FileImport(rewrite);
             }
             contents.add(piece);
         } catch (IOException | RuntimeException failure) {
-            throw BulkFiles.failure(partition, failure);
+            throw TransferredFiles.failure(partition, failure);
         }
     }
 
@@ -78,11 +78,11 @@ final class IncomingFile implements BulkStore.Incoming {
     }
 
     @Override
-    public boolean check(BulkStore.Filter keeps, int maxBytes) {
+    public boolean check(FileTransferStore.Filter keeps, int maxBytes) {
         try {
             return Objects.requireNonNull(contents).check(keeps, maxBytes);
         } catch (RuntimeException failure) {
-            throw BulkFiles.failure(partition, failure);
+            throw TransferredFiles.failure(partition, failure);
         }
     }
 
@@ -94,14 +94,14 @@ final class IncomingFile implements BulkStore.Incoming {
     /** The partition's loop calls this. Another thread runs the result, which waits for the disk. */
     @Override
     public Runnable installation() {
-        FileCopy complete = Objects.requireNonNull(copy);
+        FileRewrite complete = Objects.requireNonNull(rewrite);
         Conditions decided = conditions();
         states.bulk().installationBegins(partition);
         return () -> {
             try {
                 install(complete, decided);
             } catch (IOException | RuntimeException failure) {
-                throw BulkFiles.failure(partition, failure);
+                throw TransferredFiles.failure(partition, failure);
             } finally {
                 states.bulk().installationEnded(partition);
             }
@@ -112,7 +112,7 @@ final class IncomingFile implements BulkStore.Incoming {
         return new Conditions(states.generation(partition), states.purgedFence(partition));
     }
 
-    private void install(FileCopy complete, Conditions decided) throws IOException {
+    private void install(FileRewrite complete, Conditions decided) throws IOException {
         if (!states.bulk().clearLog(partition, decided.generation)) {
             throw new IOException("it needs a checkpoint, which could not finish");
         }
@@ -123,11 +123,11 @@ final class IncomingFile implements BulkStore.Incoming {
         }
         // Catch up without the lock until a round is short, so that flushes wait only briefly for the last one.
         long bytes = Long.MAX_VALUE;
-        for (int round = 0; round < MAX_ROUNDS && bytes > RunningCopy.LAST_ROUND_BYTES; round++) {
+        for (int round = 0; round < MAX_ROUNDS && bytes > RunningRewrite.LAST_ROUND_BYTES; round++) {
             bytes = catchUp(complete);
         }
         synchronized (files.lock(partition)) {
-            if (files.existing(partition) instanceof RunFile file) {
+            if (files.existing(partition) instanceof PartitionFile file) {
                 try (Snapshot snapshot = file.snapshot()) {
                     complete.catchUpWithoutMerges(snapshot);
                 }
@@ -146,8 +146,8 @@ final class IncomingFile implements BulkStore.Incoming {
     }
 
     /** Adds the states of this node's own file that the received one does not have yet. Returns their size. */
-    private long catchUp(FileCopy complete) {
-        RunFile own = files.existing(partition);
+    private long catchUp(FileRewrite complete) {
+        PartitionFile own = files.existing(partition);
         if (own == null) {
             return 0;
         }
@@ -159,8 +159,8 @@ final class IncomingFile implements BulkStore.Incoming {
     @Override
     public void close() {
         try {
-            if (copy != null) {
-                copy.close();
+            if (rewrite != null) {
+                rewrite.close();
             }
             Files.deleteIfExists(path);
         } catch (IOException failure) {

@@ -4,8 +4,8 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.file.StateFile;
-import dev.gramme.storage.run.FileShape;
-import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.sstable.FileShape;
+import dev.gramme.storage.sstable.PartitionFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -125,7 +125,7 @@ public final class KnownFiles {
         return shapes.get(partition);
     }
 
-    void opened(int partition, RunFile file) {
+    void opened(int partition, PartitionFile file) {
         FileShape shape = file.shape();
         if (!isSettled(revision(partition)) && shape.equals(shape(partition))) {
             // A flush is in progress, and has committed pieces that the manifest does not name yet. They would look
@@ -259,12 +259,12 @@ public final class KnownFiles {
     /** Makes the names of new files durable. Until then, the log must keep what they hold. */
     public void fsyncDirectory() throws IOException {
         if (hasNewNames.getAndSet(false)) {
-            boolean forced = false;
+            boolean fsynced = false;
             try {
                 context.disk().fsyncDirectory(context.directory().partitionsDirectory());
-                forced = true;
+                fsynced = true;
             } finally {
-                if (!forced) {
+                if (!fsynced) {
                     hasNewNames.set(true);
                 }
             }

@@ -1,6 +1,6 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,7 @@ import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.names.Gaps;
 import dev.gramme.storage.partition.names.KeyPageScan;
-import dev.gramme.storage.run.IntactStates;
+import dev.gramme.storage.sstable.IntactStates;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -102,23 +102,23 @@ final class LayeredReader {
 
     /** Returns a removal if the key is absent, and only the header of a stored state above {@code maxBytes}. */
     MemtableEntry entry(int partition, Key key, int maxBytes) {
-        byte[] record = StateKeys.of(key);
+        byte[] rowKey = StateKeys.of(key);
         return read(partition, layer -> {
-            MemtableEntry newest = layer.states().get(record, PackedMap.WHOLE);
+            MemtableEntry newest = layer.states().get(rowKey, PackedMap.WHOLE);
             return file -> {
-                MemtableEntry found = newest == null && file != null ? file.entry(record, maxBytes) : newest;
+                MemtableEntry found = newest == null && file != null ? file.entry(rowKey, maxBytes) : newest;
                 return found == null ? MemtableEntry.of(null) : found;
             };
         });
     }
 
     VersionSet intactState(int partition, Key key) {
-        byte[] record = StateKeys.of(key);
+        byte[] rowKey = StateKeys.of(key);
         return read(partition, layer -> {
-            MemtableEntry newest = layer.states().get(record, PackedMap.WHOLE);
+            MemtableEntry newest = layer.states().get(rowKey, PackedMap.WHOLE);
             return newest != null
                     ? file -> newest.state()
-                    : file -> file == null ? VersionSet.EMPTY : IntactStates.read(file, record);
+                    : file -> file == null ? VersionSet.EMPTY : IntactStates.read(file, rowKey);
         });
     }
 }

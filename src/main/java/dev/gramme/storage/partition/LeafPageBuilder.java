@@ -5,9 +5,9 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.storage.file.MemtableEntry;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Snapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -51,7 +51,7 @@ final class LeafPageBuilder implements PartitionScan.PageBuilder<Message.Leaf> {
     }
 
     @Override
-    public void add(Key key, RunEntry stored, Snapshot file) {
+    public void add(Key key, SstableEntry stored, Snapshot file) {
         entries.add(new KeyDigest(key, stored.digest()));
     }
 

@@ -55,7 +55,7 @@ public final class MemtableFlusher {
             markedFences.set(partition, fence.value());
         });
         // Loads the classes now. Later, without a free file descriptor, the JVM could not open their jar.
-        repeat(0, (record, done) -> false);
+        repeat(0, (logEntry, done) -> false);
     }
 
     /**
@@ -140,8 +140,8 @@ public final class MemtableFlusher {
 
     /** As {@link #flush}, between checkpoints. It returns false instead of carrying out a drop. */
     boolean flushEarly(int partition) {
-        if (needsMark(partition)) {
-            files.context().marked().write();
+        if (needsCheckpoint(partition)) {
+            files.context().checkpointed().write();
         }
         synchronized (flushLocks[partition]) {
             Layer layer = memtables[partition].top();
@@ -254,7 +254,7 @@ public final class MemtableFlusher {
     }
 
     /** Whether the mark must be written before {@link #flush}, because it lacks the purged fence of this partition. */
-    public boolean needsMark(int partition) {
+    public boolean needsCheckpoint(int partition) {
         Layer layer = memtables[partition].top();
         return !layer.hidesFile() && layer.purgedFence().isNewerThan(PurgeFence.of(markedFences.get(partition)));
     }

@@ -1,7 +1,7 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.storage.StorageSettings;
-import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.sstable.PartitionFile;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;
@@ -18,7 +18,7 @@ final class OpenPartitionFiles {
     /** Partition files use at most a quarter of the process's file descriptors. Connections need the rest. */
     private static final int SHARE_OF_LIMIT = 4;
 
-    private final AtomicReferenceArray<@Nullable RunFile> files;
+    private final AtomicReferenceArray<@Nullable PartitionFile> files;
     private final Object[] locks;
     private final KnownFiles known;
     private final Runnable onChange;
@@ -71,12 +71,12 @@ final class OpenPartitionFiles {
 
     /** The partition's file if it is open. */
     @Nullable
-    RunFile get(int partition) {
+    PartitionFile get(int partition) {
         return files.get(partition);
     }
 
     /** The partition's file was opened, or has changed. The caller holds the partition's lock. */
-    void opened(int partition, RunFile file) {
+    void opened(int partition, PartitionFile file) {
         files.set(partition, file);
         known.opened(partition, file);
         onChange.run();
@@ -85,7 +85,7 @@ final class OpenPartitionFiles {
     /** Closes the partition's file if it is open, discarding uncommitted changes. */
     void close(int partition) {
         synchronized (locks[partition]) {
-            RunFile file = files.getAndSet(partition, null);
+            PartitionFile file = files.getAndSet(partition, null);
             if (file != null) {
                 file.abandon();
             }
@@ -93,7 +93,7 @@ final class OpenPartitionFiles {
     }
 
     /** Closes {@code file} if it is still the partition's, discarding uncommitted changes. */
-    void close(int partition, RunFile file) {
+    void close(int partition, PartitionFile file) {
         synchronized (locks[partition]) {
             if (files.compareAndSet(partition, file, null)) {
                 file.abandon();
@@ -119,7 +119,7 @@ final class OpenPartitionFiles {
         if (merging.decrementAndGet(partition) > 0) {
             return;
         }
-        RunFile file = files.get(partition);
+        PartitionFile file = files.get(partition);
         if (file != null
                 && file.writtenBytes() > maxBytes
                 && !known.isExported(partition)
@@ -139,7 +139,7 @@ final class OpenPartitionFiles {
         int surplus = count() - maxOpen;
         for (int looked = 0; surplus > 0 && looked < files.length(); looked++) {
             int other = lastClosed.updateAndGet(last -> (last + 1) % files.length());
-            RunFile file = other == partition || isMerging(other) ? null : files.get(other);
+            PartitionFile file = other == partition || isMerging(other) ? null : files.get(other);
             if (file != null) {
                 close(other, file);
                 surplus--;

@@ -2,21 +2,21 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.core.UnreadableException;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.storage.StorageContext;
-import dev.gramme.storage.run.FileExport;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.FileExport;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a whole partition to a new owner as the pages of its file ({@link BulkFiles}). The first read writes the
+ * Sends a whole partition to a new owner as the pages of its file ({@link TransferredFiles}). The first read writes the
  * partition's recent changes from the memtable to the file, and takes a snapshot of that, which is then read piece by
  * piece. Reads fail if the file is closed meanwhile.
  */
-final class OutgoingFile implements BulkStore.Outgoing {
+final class OutgoingFile implements FileTransferStore.Outgoing {
     private final int partition;
     private final MemtableFlusher flusher;
     private final PartitionFiles files;
@@ -34,7 +34,7 @@ final class OutgoingFile implements BulkStore.Outgoing {
     }
 
     @Override
-    public BulkStore.Piece read(Bytes position, int maxBytes) {
+    public FileTransferStore.Piece read(Bytes position, int maxBytes) {
         if (users.getAndUpdate(count -> count == 0 ? 0 : count + 1) == 0) {
             throw new UnreadableException("the copy of partition " + partition + " was closed");
         }
@@ -43,7 +43,7 @@ final class OutgoingFile implements BulkStore.Outgoing {
         } catch (IOException | RuntimeException failure) {
             // If the file is damaged, the transfer falls back to reading key by key, which finds the damage again and
             // has the file salvaged.
-            throw BulkFiles.failure(partition, failure);
+            throw TransferredFiles.failure(partition, failure);
         } finally {
             close();
         }
@@ -76,9 +76,9 @@ final class OutgoingFile implements BulkStore.Outgoing {
      * Returns the file after the memtable was written to it. Before that, it may still have values that were deleted
      * and whose tombstones were purged, which the receiver would bring back.
      */
-    private RunFile flushedFile() {
+    private PartitionFile flushedFile() {
 
-        RunFile file = flusher.flushEarly(partition) ? files.existing(partition) : null;
+        PartitionFile file = flusher.flushEarly(partition) ? files.existing(partition) : null;
         if (file == null) {
             throw new IllegalStateException("the partition is being dropped or purged");
         }

@@ -8,12 +8,12 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.BrokenFileException;
 import dev.gramme.storage.file.ReadError;
-import dev.gramme.storage.file.StoreCopy;
-import dev.gramme.storage.run.FileShape;
-import dev.gramme.storage.run.MergePolicy;
-import dev.gramme.storage.run.Progress;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Tier;
+import dev.gramme.storage.file.StoreRewrite;
+import dev.gramme.storage.sstable.FileShape;
+import dev.gramme.storage.sstable.MergePolicy;
+import dev.gramme.storage.sstable.Progress;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Tier;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses and runs the compactions of partition files, on the merge thread. A merge combines sorted runs within a file.
- * A {@link PartitionCopy} replaces the file, which gives space back to the file system, converts an old format,
+ * A {@link PartitionRewrite} replaces the file, which gives space back to the file system, converts an old format,
  * or rebuilds the key index. Meanwhile readers go on using the file, and flushes add runs to it.
  *
  * <p>A long task may be interrupted by the merge of a {@link Tier}, in any file: see {@link #nextTier}.
@@ -52,10 +52,10 @@ public final class PartitionCompaction {
     /** Beyond 1/16 of the live data, the excess of a new copy is taken for garbage. */
     private static final int MAX_OVERHEAD_SHARE = 16;
 
-    /** @param isCopy whether it replaces the file, instead of merging runs within it */
-    public record Task(int partition, boolean isCopy) {
+    /** @param isRewrite whether it replaces the file, instead of merging runs within it */
+    public record Task(int partition, boolean isRewrite) {
         public BackgroundWork work() {
-            return isCopy ? BackgroundWork.COPIES : BackgroundWork.MERGES;
+            return isRewrite ? BackgroundWork.COPIES : BackgroundWork.MERGES;
         }
     }
 
@@ -64,12 +64,12 @@ public final class PartitionCompaction {
     private final OpenPartitionFiles open;
     private final KnownFiles known;
     private final Set<Integer> toRebuild = ConcurrentHashMap.newKeySet();
-    private final Map<Integer, PartitionCopy.Result> copies = new HashMap<>();
+    private final Map<Integer, PartitionRewrite.Result> rewrites = new HashMap<>();
 
-    private volatile @Nullable RunningCopy runningCopy;
+    private volatile @Nullable RunningRewrite runningRewrite;
 
     /** Whether the last choice was a copy for space or a rebuild, so that a merge is next. */
-    private boolean wasCopy;
+    private boolean wasRewrite;
 
     PartitionCompaction(PartitionFiles files, StorageContext context, OpenPartitionFiles open, KnownFiles known)
             throws IOException {
@@ -78,7 +78,7 @@ public final class PartitionCompaction {
         this.open = open;
         this.known = known;
         try (DirectoryStream<Path> left =
-                Files.newDirectoryStream(context.directory().partitionsDirectory(), "*" + StoreCopy.SUFFIX)) {
+                Files.newDirectoryStream(context.directory().partitionsDirectory(), "*" + StoreRewrite.SUFFIX)) {
             for (Path copy : left) {
                 Files.delete(copy);
             }
@@ -94,39 +94,39 @@ public final class PartitionCompaction {
     /**
      * Chooses the next task; null if none is due. Merges and copies take turns, unless merges have fallen behind.
      *
-     * @param copyRoom how much a copy may write
+     * @param rewriteRoom how much a copy may write
      * @param mergeRoom how much a task may write that frees no space
      */
-    public @Nullable Task next(SpaceLimit limit, long copyRoom, long mergeRoom, IntPredicate isEligible) {
+    public @Nullable Task next(SpaceLimit limit, long rewriteRoom, long mergeRoom, IntPredicate isEligible) {
         refreshShapes();
         // The file with the most due runs, and among equals the cheapest merge.
         Optional<Integer> toMerge = partitions(isEligible)
-                .filter(partition -> known.shape(partition).dueRuns() > 0
+                .filter(partition -> known.shape(partition).dueSstables() > 0
                         && known.shape(partition).dueBytes() <= mergeRoom)
                 .max(Comparator.comparing(
                         known::shape,
-                        Comparator.comparingInt(FileShape::dueRuns).thenComparingLong(shape -> -shape.dueBytes())));
+                        Comparator.comparingInt(FileShape::dueSstables).thenComparingLong(shape -> -shape.dueBytes())));
         // The copy that frees the most space. A file that is being sent to another node must not be replaced.
-        Optional<Integer> toCopy = partitions(isEligible)
-                .filter(partition -> known.bytes(partition) <= copyRoom && !known.isExported(partition))
+        Optional<Integer> toRewrite = partitions(isEligible)
+                .filter(partition -> known.bytes(partition) <= rewriteRoom && !known.isExported(partition))
                 .filter(partition -> isTooLarge(partition, limit)
                         || lacksRoomToMerge(known.shape(partition), mergeRoom)
                         // A rebuild also merges runs within its copy, which may double the copy's size.
-                        || (needsRebuild(partition) && known.bytes(partition) <= Math.min(copyRoom / 2, 2 * mergeRoom)))
+                        || (needsRebuild(partition) && known.bytes(partition) <= Math.min(rewriteRoom / 2, 2 * mergeRoom)))
                 .max(Comparator.comparingLong(this::freeableBytes));
         boolean mergesFirst =
-                toMerge.isPresent() && (wasCopy || known.shape(toMerge.get()).dueRuns() >= 2 * MergePolicy.TIER_RUNS);
-        wasCopy = toCopy.isPresent() && !mergesFirst;
-        return wasCopy
-                ? new Task(toCopy.orElseThrow(), /* isCopy= */ true)
+                toMerge.isPresent() && (wasRewrite || known.shape(toMerge.get()).dueSstables() >= 2 * MergePolicy.TIER_SSTABLES);
+        wasRewrite = toRewrite.isPresent() && !mergesFirst;
+        return wasRewrite
+                ? new Task(toRewrite.orElseThrow(), /* isCopy= */ true)
                 : toMerge.map(partition -> new Task(
-                                partition, mergesIntoCopy(known.shape(partition)) && !known.isExported(partition)))
+                                partition, mergesIntoRewrite(known.shape(partition)) && !known.isExported(partition)))
                         .orElse(null);
     }
 
     /** About how much the task writes. */
     public long bytes(Task task) {
-        return task.isCopy
+        return task.isRewrite
                 ? known.bytes(task.partition)
                 : known.shape(task.partition).dueBytes();
     }
@@ -137,28 +137,28 @@ public final class PartitionCompaction {
     /** Chooses the full tier with the most runs among those of up to {@code maxBytes}; null if there is none. */
     public @Nullable TierMerge nextTier(long maxBytes, IntPredicate isEligible) {
         return partitions(isEligible)
-                .filter(partition -> known.shape(partition).dueRuns() > 0)
+                .filter(partition -> known.shape(partition).dueSstables() > 0)
                 .map(partition -> new TierMerge(partition, fullTier(partition)))
-                .filter(merge -> merge.tier.runs() > 0 && merge.tier.bytes() <= maxBytes)
-                .max(Comparator.comparingInt(merge -> merge.tier.runs()))
+                .filter(merge -> merge.tier.sstables() > 0 && merge.tier.bytes() <= maxBytes)
+                .max(Comparator.comparingInt(merge -> merge.tier.sstables()))
                 .orElse(null);
     }
 
     private Tier fullTier(int partition) {
-        RunFile file = open.get(partition);
+        PartitionFile file = open.get(partition);
         return file == null ? dueMerge(partition) : file.fullTier();
     }
 
     private Tier dueMerge(int partition) {
         FileShape shape = known.shape(partition);
-        return new Tier(shape.dueRuns(), shape.dueDepth(), shape.dueBytes());
+        return new Tier(shape.dueSstables(), shape.dueDepth(), shape.dueBytes());
     }
 
     /**
      * How far merges are behind: the most overlapping runs that wait in one file, among the merges that fit into
      * {@code room} bytes of disk space. The runs of a task in progress do not wait.
      */
-    public int waitingRuns(long room, IntPredicate isEligible) {
+    public int waitingSstables(long room, IntPredicate isEligible) {
         return partitions(isEligible)
                 .map(partition -> open.isMerging(partition) ? fullTier(partition) : dueMerge(partition))
                 .mapToInt(due -> due.bytes() <= room ? due.depth() : 0)
@@ -176,14 +176,14 @@ public final class PartitionCompaction {
     /** Scans that skip many removal markers can make a merge due, without the commit that would update the shape. */
     private void refreshShapes() {
         for (int partition = 0; partition < open.partitions(); partition++) {
-            RunFile file = open.get(partition);
+            PartitionFile file = open.get(partition);
             if (file != null && file.hasPassedRemovals() && !file.shape().equals(known.shape(partition))) {
                 refreshShape(partition, file);
             }
         }
     }
 
-    private void refreshShape(int partition, RunFile file) {
+    private void refreshShape(int partition, PartitionFile file) {
         synchronized (open.lock(partition)) {
             if (open.get(partition) == file) {
                 known.opened(partition, file);
@@ -192,16 +192,16 @@ public final class PartitionCompaction {
     }
 
     /** Whether the due merge should write a new file: it takes all runs, is large, and few large values must move. */
-    private static boolean mergesIntoCopy(FileShape shape) {
+    private static boolean mergesIntoRewrite(FileShape shape) {
         return !shape.isOld()
-                && shape.dueRuns() == shape.runs()
+                && shape.dueSstables() == shape.sstables()
                 && shape.dueBytes() >= COPIED_MERGE_BYTES
                 && shape.valueBytes() <= shape.neededBytes() / COPIED_VALUES_SHARE;
     }
 
     /** Whether runs pile up because their merge does not fit. A copy merges them too, in the room kept for it. */
     private static boolean lacksRoomToMerge(FileShape shape, long mergeRoom) {
-        return shape.dueRuns() >= 2 * MergePolicy.TIER_RUNS && shape.dueBytes() > mergeRoom;
+        return shape.dueSstables() >= 2 * MergePolicy.TIER_SSTABLES && shape.dueBytes() > mergeRoom;
     }
 
     private boolean needsRebuild(int partition) {
@@ -214,7 +214,7 @@ public final class PartitionCompaction {
      */
     private boolean isTooLarge(int partition, SpaceLimit limit) {
         long bytes = known.fileBytes(partition);
-        PartitionCopy.Result last = copies.getOrDefault(partition, PartitionCopy.Result.NONE);
+        PartitionRewrite.Result last = rewrites.getOrDefault(partition, PartitionRewrite.Result.NONE);
         long needed =
                 known.bytes(partition) + Math.min(last.overheadBytes(), known.bytes(partition) / MAX_OVERHEAD_SHARE);
         return (limit.isExceeded(bytes, needed)
@@ -244,8 +244,8 @@ public final class PartitionCompaction {
     }
 
     /** From any thread. */
-    public @Nullable RunningCopy runningCopy() {
-        return runningCopy;
+    public @Nullable RunningRewrite runningRewrite() {
+        return runningRewrite;
     }
 
     /**
@@ -264,9 +264,9 @@ public final class PartitionCompaction {
      * @throws IOException or a RuntimeException if the task fails. Then the file keeps its runs
      * @throws java.util.concurrent.CancellationException if {@code pace} has ended it
      */
-    public void run(Task task, StoreCopy.Pace pace) throws IOException {
+    public void run(Task task, StoreRewrite.Pace pace) throws IOException {
         Progress progress = new Progress(pace);
-        if (task.isCopy) {
+        if (task.isRewrite) {
             execute(task, file -> copy(task.partition, file, progress));
         } else {
             execute(task, file -> merge(task.partition, file, () -> file.merge(progress)));
@@ -274,7 +274,7 @@ public final class PartitionCompaction {
     }
 
     /** Merges the file's smallest full tier, as {@link #run} does. The pace of another task may call this. */
-    public void mergeTier(int partition, StoreCopy.Pace pace) throws IOException {
+    public void mergeTier(int partition, StoreRewrite.Pace pace) throws IOException {
         Progress progress = new Progress(pace);
         execute(
                 new Task(partition, /* isCopy= */ false),
@@ -282,7 +282,7 @@ public final class PartitionCompaction {
     }
 
     private interface Attempt {
-        void on(RunFile file) throws IOException;
+        void on(PartitionFile file) throws IOException;
     }
 
     private void execute(Task task, Attempt work) throws IOException {
@@ -302,7 +302,7 @@ public final class PartitionCompaction {
     private void runOrQuarantine(Task task, Attempt work) throws IOException {
         DamageConfirmation confirmation = new DamageConfirmation();
         for (int attempt = 1; ; attempt++) {
-            RunFile file = files.existing(task.partition);
+            PartitionFile file = files.existing(task.partition);
             if (file == null) {
                 return;
             }
@@ -317,7 +317,7 @@ public final class PartitionCompaction {
                 if (attempt == DamageConfirmation.ATTEMPTS
                         || Disk.isFull(failure)
                         || StoreFailure.of(failure) == StoreFailure.UNWRITABLE
-                        || isOfCopy(task, failure)) {
+                        || isOfRewrite(task, failure)) {
                     throw failure;
                 }
                 if (confirmation.isConfirmedBy(failure)) {
@@ -330,13 +330,13 @@ public final class PartitionCompaction {
     }
 
     /** Whether the failure comes from the copy, and so says nothing about the original. */
-    private boolean isOfCopy(Task task, RuntimeException failure) {
+    private boolean isOfRewrite(Task task, RuntimeException failure) {
         boolean isOfOriginal =
                 failure instanceof BrokenFileException broken && broken.isOf(context.partitionFile(task.partition));
-        return task.isCopy && !isOfOriginal;
+        return task.isRewrite && !isOfOriginal;
     }
 
-    private void merge(int partition, RunFile file, Runnable merge) {
+    private void merge(int partition, PartitionFile file, Runnable merge) {
         boolean isDone = false;
         try {
             merge.run();
@@ -351,19 +351,19 @@ public final class PartitionCompaction {
         }
     }
 
-    private void copy(int partition, RunFile file, Progress progress) throws IOException {
+    private void copy(int partition, PartitionFile file, Progress progress) throws IOException {
         boolean rebuilds = needsRebuild(partition);
-        PartitionCopy copy = new PartitionCopy(files, open, partition, file, rebuilds);
-        runningCopy = copy.running();
+        PartitionRewrite rewrite = new PartitionRewrite(files, open, partition, file, rebuilds);
+        runningRewrite = rewrite.running();
         try {
-            PartitionCopy.Result result = copy.run(progress);
+            PartitionRewrite.Result result = rewrite.run(progress);
             if (rebuilds) {
                 toRebuild.remove(partition);
             } else {
-                copies.put(partition, result);
+                rewrites.put(partition, result);
             }
         } finally {
-            runningCopy = null;
+            runningRewrite = null;
         }
     }
 }

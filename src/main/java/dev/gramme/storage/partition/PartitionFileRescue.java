@@ -1,6 +1,6 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.sstable.PartitionFile;
 import java.io.IOException;
 
 /** Finds the partition files that another program has deleted, replaced or truncated, and restores the open ones. */
@@ -19,12 +19,12 @@ public final class PartitionFileRescue {
      */
     public boolean check(int partition) throws IOException {
         if (!files.known().has(partition)
-                || (open.get(partition) instanceof RunFile seen && seen.held().isIntact())) {
+                || (open.get(partition) instanceof PartitionFile seen && seen.held().isIntact())) {
             return false;
         }
         // The node changes and renames the file only under this lock.
         synchronized (open.lock(partition)) {
-            if (open.get(partition) instanceof RunFile file && !file.held().isIntact()) {
+            if (open.get(partition) instanceof PartitionFile file && !file.held().isIntact()) {
                 if (!file.held().hasName()) {
                     return true;
                 }
@@ -41,7 +41,7 @@ public final class PartitionFileRescue {
     /** Flushes of the partition wait for this, but readers don't. */
     public void restore(int partition) throws IOException {
         synchronized (open.lock(partition)) {
-            if (open.get(partition) instanceof RunFile file && !file.held().hasName()) {
+            if (open.get(partition) instanceof PartitionFile file && !file.held().hasName()) {
                 file.held()
                         .copyBack(files.context().directory(), files.context().disk());
                 open.close(partition);

@@ -11,8 +11,8 @@ import dev.gramme.storage.directory.SavedRing;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.StateFile;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ public final class PartitionFiles {
      * @throws StoreBrokenException as {@link #query}
      */
     public @Nullable PinnedVersion pin(int partition) {
-        RunFile file = known.has(partition) ? existing(partition) : null;
+        PartitionFile file = known.has(partition) ? existing(partition) : null;
         if (file == null || file.held().hasLostName()) {
             return null;
         }
@@ -143,9 +143,9 @@ public final class PartitionFiles {
     }
 
     /** Whether the file certainly has no state for this key, encoded by {@code StateKeys}. It never waits. */
-    boolean isSurelyAbsent(int partition, byte[] record) {
-        RunFile file = open.get(partition);
-        return file != null && file.isSurelyAbsent(record);
+    boolean isSurelyAbsent(int partition, byte[] rowKey) {
+        PartitionFile file = open.get(partition);
+        return file != null && file.isSurelyAbsent(rowKey);
     }
 
     /**
@@ -164,7 +164,7 @@ public final class PartitionFiles {
         int attempts = 0;
         int reopenings = 0;
         while (true) {
-            RunFile file = existing(partition);
+            PartitionFile file = existing(partition);
             if (file == null) {
                 return null;
             }
@@ -218,8 +218,8 @@ public final class PartitionFiles {
 
     /** The partition's file, opened; null if it has none. */
     @Nullable
-    RunFile existing(int partition) {
-        RunFile file = open.get(partition);
+    PartitionFile existing(int partition) {
+        PartitionFile file = open.get(partition);
         // Without the lock: a checkpoint holds it while it writes the first file, and readers still find those states
         // in memory.
         if (file != null || !known.has(partition)) {
@@ -240,8 +240,8 @@ public final class PartitionFiles {
      *
      * @throws StoreBrokenException as {@link #query}
      */
-    RunFile openNow(int partition) {
-        RunFile file = open.get(partition);
+    PartitionFile openNow(int partition) {
+        PartitionFile file = open.get(partition);
         if (file != null) {
             return file;
         }
@@ -282,11 +282,11 @@ public final class PartitionFiles {
     }
 
     /** The caller holds the partition's lock. */
-    private RunFile tryOpen(int partition, Path path, StateFile.FileVersion version) {
+    private PartitionFile tryOpen(int partition, Path path, StateFile.FileVersion version) {
         DamageConfirmation confirmation = new DamageConfirmation();
         for (int attempt = 1; ; attempt++) {
             try {
-                return RunFile.open(path, version, context, (file, commit) -> writer.commit(partition, file, commit));
+                return PartitionFile.open(path, version, context, (file, commit) -> writer.commit(partition, file, commit));
             } catch (StoreBrokenException broken) {
                 if (confirmation.isConfirmedBy(broken)) {
                     quarantine.replaceDamaged(partition, null, broken);
@@ -300,18 +300,18 @@ public final class PartitionFiles {
     }
 
     /** Continues with the version that the file has in place of {@code validVersion}: a copy's, or an older one. */
-    private void useOtherVersion(int partition, RunFile file, StateFile.FileVersion validVersion) {
+    private void useOtherVersion(int partition, PartitionFile file, StateFile.FileVersion validVersion) {
         Path path = context.partitionFile(partition);
         StateFile.FileVersion found = file.fileVersion();
         if (found.isShorterThan(validVersion)) {
             lostEnd(partition, path, file, validVersion);
         }
-        writer.force(partition, file);
+        writer.fsync(partition, file);
         known.committed(partition, found);
     }
 
     /** Handles a file that opens at an older version than the valid one, as {@link OlderVersion} decides. */
-    private void lostEnd(int partition, Path path, RunFile file, StateFile.FileVersion validVersion) {
+    private void lostEnd(int partition, Path path, PartitionFile file, StateFile.FileVersion validVersion) {
         OlderVersion older;
         boolean isUsable;
         try {

@@ -5,10 +5,10 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.Quarantine;
 import dev.gramme.storage.directory.StoreFailure;
-import dev.gramme.storage.file.CopyRoom;
+import dev.gramme.storage.file.RewriteRoom;
 import dev.gramme.storage.file.StateFile;
-import dev.gramme.storage.file.StoreCopy;
-import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.file.StoreRewrite;
+import dev.gramme.storage.sstable.PartitionFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.FileSystemException;
@@ -38,7 +38,7 @@ public final class PartitionQuarantine {
     private final OpenPartitionFiles open;
     private final KnownFiles known;
     private final SalvageQueue salvages;
-    private final CopyRoom salvageRoom = new CopyRoom();
+    private final RewriteRoom salvageRoom = new RewriteRoom();
     private final Consumer<String> onDamage;
     private volatile boolean isStarted;
     /** By partition, the damage that the replay of the log has found in its large file. */
@@ -114,7 +114,7 @@ public final class PartitionQuarantine {
      *     the failure
      * @throws StoreBrokenException if the intact states can't be copied now, or the file can't be moved. Then it stays
      */
-    boolean replaceDamaged(int partition, @Nullable RunFile file, StoreBrokenException broken) {
+    boolean replaceDamaged(int partition, @Nullable PartitionFile file, StoreBrokenException broken) {
         synchronized (open.lock(partition)) {
             if (open.get(partition) != file) {
                 return false;
@@ -173,7 +173,7 @@ public final class PartitionQuarantine {
                     isWanted -> salvageLarge(partition, what, validVersion, skipsUnreadable, isWanted));
             return;
         }
-        Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
+        Path copy = StoreRewrite.of(path.resolveSibling(path.getFileName() + ".whole"));
         StateFile.FileVersion whole = validVersion == null
                 ? null
                 : new StateSalvage(context, () -> true)
@@ -195,7 +195,7 @@ public final class PartitionQuarantine {
             BooleanSupplier isWanted) {
         Path path = context.partitionFile(partition);
         // Another name than that of a small salvage, which may begin while a cancelled one is still cleaning up.
-        Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".salvaged"));
+        Path copy = StoreRewrite.of(path.resolveSibling(path.getFileName() + ".salvaged"));
         salvageRoom.reserve(copy, known.bytes(partition));
         try {
             StateFile.FileVersion whole = new StateSalvage(context, isWanted)

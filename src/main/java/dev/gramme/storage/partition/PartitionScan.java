@@ -4,10 +4,10 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Section;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Section;
+import dev.gramme.storage.sstable.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -54,7 +54,7 @@ final class PartitionScan<P> implements LayeredRead<P> {
         void add(Key key, MemtableEntry entry);
 
         /** @param stored the newest entry of {@code key} in {@code file}, and no removal */
-        void add(Key key, RunEntry stored, Snapshot file);
+        void add(Key key, SstableEntry stored, Snapshot file);
 
         /** @param complete whether no wanted key follows */
         P build(boolean complete);
@@ -62,7 +62,7 @@ final class PartitionScan<P> implements LayeredRead<P> {
 
     record Recent(Key key, MemtableEntry entry) {}
 
-    private record Stored(Key key, RunEntry entry) {}
+    private record Stored(Key key, SstableEntry entry) {}
 
     /** Copies a page of what follows {@code after} from the memtable. */
     static <P> PartitionScan<P> of(RecentStates memtable, @Nullable Key after, Supplier<PageBuilder<P>> newPage) {
@@ -111,7 +111,7 @@ final class PartitionScan<P> implements LayeredRead<P> {
 
     /** The file's next wanted key; null if there is none. */
     private static @Nullable Stored next(EntryCursor cursor, PageBuilder<?> page) {
-        for (RunEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+        for (SstableEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
             Key key = StateKeys.key(entry.name());
             if (page.endsBefore(key)) {
                 return null;

@@ -4,8 +4,8 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.StateFile;
-import dev.gramme.storage.run.Changes;
-import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.sstable.Changes;
+import dev.gramme.storage.sstable.PartitionFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,8 +22,8 @@ import java.util.function.IntFunction;
  * came later.
  */
 public final class PartitionWriter {
-    private static final int MARK_ATTEMPTS = 20;
-    private static final long MARK_PAUSE_NANOS = 100_000_000;
+    private static final int MARKER_ATTEMPTS = 20;
+    private static final long MARKER_PAUSE_NANOS = 100_000_000;
 
     private final PartitionFiles files;
     private final StorageContext context;
@@ -55,7 +55,7 @@ public final class PartitionWriter {
      */
     void flush(int partition, IntFunction<Changes> changes) {
         synchronized (open.lock(partition)) {
-            RunFile file = files.openNow(partition);
+            PartitionFile file = files.openNow(partition);
             closeOnFailure(partition, () -> known.revise(partition, revision -> file.flush(changes.apply(revision))));
         }
         // Closing other files takes their locks, which could deadlock if the caller holds this one.
@@ -65,13 +65,13 @@ public final class PartitionWriter {
     }
 
     /** Runs one commit of a flush or a merge, if {@code file} is still the partition's. */
-    void commit(int partition, RunFile file, Runnable commit) {
+    void commit(int partition, PartitionFile file, Runnable commit) {
         synchronized (open.lock(partition)) {
             if (open.get(partition) != file) {
                 throw file.closed();
             }
             closeOnFailure(partition, () -> {
-                file.protectMarkedVersion(context.marked(), partition);
+                file.protectCheckpointedVersion(context.checkpointed(), partition);
                 commit.run();
                 known.committed(partition, file.fileVersion());
                 open.opened(partition, file);
@@ -106,7 +106,7 @@ public final class PartitionWriter {
     void install(int partition, Path file, StateFile.FileVersion fileVersion) throws IOException {
         replace(partition, file, fileVersion);
         try {
-            writeMark();
+            writeMarker();
         } catch (RuntimeException failure) {
             // The received file is in place, but the mark does not name it. Readers will see states that a crash could
             // take away, so the node must acknowledge nothing more.
@@ -118,17 +118,17 @@ public final class PartitionWriter {
     }
 
     /** Retries for about two seconds after a lack of space or of file descriptors, which may pass. */
-    private void writeMark() {
+    private void writeMarker() {
         for (int attempt = 1; ; attempt++) {
             try {
-                context.marked().write();
+                context.checkpointed().write();
                 return;
             } catch (RuntimeException failure) {
                 boolean mayPass = Disk.isFull(failure) || StoreFailure.of(failure) == StoreFailure.UNAVAILABLE;
-                if (!mayPass || attempt == MARK_ATTEMPTS) {
+                if (!mayPass || attempt == MARKER_ATTEMPTS) {
                     throw failure;
                 }
-                LockSupport.parkNanos(MARK_PAUSE_NANOS);
+                LockSupport.parkNanos(MARKER_PAUSE_NANOS);
             }
         }
     }
@@ -145,9 +145,9 @@ public final class PartitionWriter {
     }
 
     /** Fsyncs what is in the partition's file already. A failure is only reported, because the file can be read. */
-    void force(int partition, RunFile file) {
+    void fsync(int partition, PartitionFile file) {
         try {
-            file.force();
+            file.fsync();
         } catch (RuntimeException failure) {
             onFailedWrite.accept(context.partitionFile(partition) + " could not be fsynced: " + failure);
         }

@@ -6,7 +6,7 @@ import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.names.Direction;
 import dev.gramme.storage.partition.names.KeyPageScan;
 import dev.gramme.storage.partition.names.NameSource;
-import dev.gramme.storage.run.Section;
+import dev.gramme.storage.sstable.Section;
 import java.util.Arrays;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ final class RecentNames implements NameSource {
     RecentNames(RecentStates memtable, Section section, KeyPageScan.Request request) {
         this.memtable = memtable;
         this.request = request;
-        this.names = section == Section.RECORDS ? memtable.recordsByName() : memtable.keysByName();
+        this.names = section == Section.RECORDS ? memtable.rowKeysByName() : memtable.keysByName();
         this.direction = Direction.of(request.range());
         this.withStates = section == Section.RECORDS && request.withStates();
     }
@@ -61,18 +61,18 @@ final class RecentNames implements NameSource {
         if (current == null || !Arrays.equals(current.key(), name)) {
             return null;
         }
-        byte[] record = RecentStates.recordIn(current.value());
-        MemtableEntry entry = withStates ? whole(record) : memtable.get(record, MemtableEntry.HEADER_BYTES);
+        byte[] rowKey = RecentStates.rowKeyIn(current.value());
+        MemtableEntry entry = withStates ? whole(rowKey) : memtable.get(rowKey, MemtableEntry.HEADER_BYTES);
         if (entry != null && !withStates && entry.visibility() == Visibility.UNCERTAIN) {
-            entry = whole(record);
+            entry = whole(rowKey);
         }
         // A null entry has just been moved to the file.
         return entry == null ? null : new Stored(entry.visibility(), entry.digest(), entry::state);
     }
 
-    private @Nullable MemtableEntry whole(byte[] record) {
+    private @Nullable MemtableEntry whole(byte[] rowKey) {
         // One byte more than the limit shows that the state exceeds it.
-        MemtableEntry entry = memtable.get(record, (int) Math.min(PackedMap.WHOLE, request.maxStateBytes() + 1L));
+        MemtableEntry entry = memtable.get(rowKey, (int) Math.min(PackedMap.WHOLE, request.maxStateBytes() + 1L));
         request.checkStateBytes(entry == null ? 0 : entry.bytes().length);
         return entry;
     }

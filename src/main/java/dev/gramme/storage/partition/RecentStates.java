@@ -7,8 +7,8 @@ import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.names.Gaps;
-import dev.gramme.storage.run.Changes;
-import dev.gramme.storage.run.StateHeader;
+import dev.gramme.storage.sstable.Changes;
+import dev.gramme.storage.sstable.StateHeader;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -40,7 +40,7 @@ final class RecentStates {
     private final Cells memory;
     private final PackedMap byToken;
     private final PackedMap keysByName;
-    private final PackedMap recordsByName;
+    private final PackedMap rowKeysByName;
     private final Gaps gaps = new Gaps();
     private @Nullable Frozen frozen;
     private volatile boolean isCleared;
@@ -49,7 +49,7 @@ final class RecentStates {
         this.memory = memory;
         this.byToken = new PackedMap(memory);
         this.keysByName = new PackedMap(memory);
-        this.recordsByName = new PackedMap(memory);
+        this.rowKeysByName = new PackedMap(memory);
     }
 
     /** Maps {@link StateKeys} to the bytes of a {@link MemtableEntry}. */
@@ -57,14 +57,14 @@ final class RecentStates {
         return byToken;
     }
 
-    /** Maps the {@link IndexKeys} of keys without a sort key to values for {@link #recordIn}. */
+    /** Maps the {@link IndexKeys} of keys without a sort key to values for {@link #rowKeyIn}. */
     PackedMap keysByName() {
         return keysByName;
     }
 
     /** The same for keys with a sort key. */
-    PackedMap recordsByName() {
-        return recordsByName;
+    PackedMap rowKeysByName() {
+        return rowKeysByName;
     }
 
     /** The gaps in what readers see through this layer, including the file. */
@@ -73,33 +73,33 @@ final class RecentStates {
     }
 
     /** Extracts the encoded key from a value of the maps by name, which consists of the note and that key. */
-    static byte[] recordIn(byte[] valueOfName) {
+    static byte[] rowKeyIn(byte[] valueOfName) {
         return Arrays.copyOfRange(valueOfName, NOTE_BYTES, valueOfName.length);
     }
 
     /** The memory that they take. */
     long bytes() {
-        return byToken.bytes() + keysByName.bytes() + recordsByName.bytes();
+        return byToken.bytes() + keysByName.bytes() + rowKeysByName.bytes();
     }
 
     /** @param maxBytes how much of the entry is needed */
     @Nullable
-    MemtableEntry get(byte[] record, int maxBytes) {
-        byte[] entry = byToken.get(record, maxBytes);
+    MemtableEntry get(byte[] rowKey, int maxBytes) {
+        byte[] entry = byToken.get(rowKey, maxBytes);
         return entry == null ? null : new MemtableEntry(entry);
     }
 
-    void put(byte[] record, MemtableEntry entry) {
-        put(record, entry, NO_REVISION, () -> null);
+    void put(byte[] rowKey, MemtableEntry entry) {
+        put(rowKey, entry, NO_REVISION, () -> null);
     }
 
     /** @param replaced asked if the key is new: the file's state at this revision, or null if that is not known */
-    void put(byte[] record, MemtableEntry entry, int revision, Supplier<@Nullable StateHeader> replaced) {
+    void put(byte[] rowKey, MemtableEntry entry, int revision, Supplier<@Nullable StateHeader> replaced) {
         if (frozen != null) {
-            frozen.preserve(record);
+            frozen.preserve(rowKey);
         }
-        if (byToken.put(record, entry.slices())) {
-            ByteBuffer value = ByteBuffer.allocate(NOTE_BYTES + record.length).put(NOTE_BYTES, record);
+        if (byToken.put(rowKey, entry.slices())) {
+            ByteBuffer value = ByteBuffer.allocate(NOTE_BYTES + rowKey.length).put(NOTE_BYTES, rowKey);
             if (replaced.get() instanceof StateHeader known) {
                 value.putInt(revision)
                         .putLong(known.digest())
@@ -108,17 +108,17 @@ final class RecentStates {
             } else {
                 value.putInt(NO_REVISION);
             }
-            namesOf(record).put(IndexKeys.ofRecord(record), value.array());
+            namesOf(rowKey).put(IndexKeys.ofRowKey(rowKey), value.array());
         }
         if (entry.visibility() != Visibility.HIDDEN) {
-            gaps.written(record);
+            gaps.written(rowKey);
         }
     }
 
     /** The key's state in the file at this revision; null if that is not known. */
     @Nullable
-    StateHeader replaced(byte[] record, int revision) {
-        return replacedIn(namesOf(record).get(IndexKeys.ofRecord(record), NOTE_BYTES), revision);
+    StateHeader replaced(byte[] rowKey, int revision) {
+        return replacedIn(namesOf(rowKey).get(IndexKeys.ofRowKey(rowKey), NOTE_BYTES), revision);
     }
 
     private static @Nullable StateHeader replacedIn(byte @Nullable [] bytes, int revision) {
@@ -129,9 +129,9 @@ final class RecentStates {
     }
 
     /** Removes a key unless it was set again after that sequence number of {@link #byToken}. */
-    void remove(byte[] record, long sequenceNumber) {
-        if (byToken.remove(record, sequenceNumber)) {
-            namesOf(record).remove(IndexKeys.ofRecord(record));
+    void remove(byte[] rowKey, long sequenceNumber) {
+        if (byToken.remove(rowKey, sequenceNumber)) {
+            namesOf(rowKey).remove(IndexKeys.ofRowKey(rowKey));
         }
     }
 
@@ -140,11 +140,11 @@ final class RecentStates {
         isCleared = true;
         byToken.clear();
         keysByName.clear();
-        recordsByName.clear();
+        rowKeysByName.clear();
     }
 
-    private PackedMap namesOf(byte[] record) {
-        return StateKeys.hasSortKey(record) ? recordsByName : keysByName;
+    private PackedMap namesOf(byte[] rowKey) {
+        return StateKeys.hasSortKey(rowKey) ? rowKeysByName : keysByName;
     }
 
     /** Keeps the present states for a flush, until {@link #thaw}. It copies only those that change meanwhile. */
@@ -181,10 +181,10 @@ final class RecentStates {
         }
 
         /** Saves the key's frozen state. Call this before the key is overwritten. */
-        private void preserve(byte[] record) {
-            byte[] entry = byToken.getUpTo(sequenceNumber, record, PackedMap.WHOLE);
+        private void preserve(byte[] rowKey) {
+            byte[] entry = byToken.getUpTo(sequenceNumber, rowKey, PackedMap.WHOLE);
             if (entry != null) {
-                overwritten.put(record, entry);
+                overwritten.put(rowKey, entry);
             }
         }
 
@@ -209,39 +209,39 @@ final class RecentStates {
 
                 @Override
                 public Iterator<byte[]> byName(boolean withSortKey) {
-                    PackedMap names = withSortKey ? recordsByName : keysByName;
+                    PackedMap names = withSortKey ? rowKeysByName : keysByName;
                     return map(names.entries(PackedMap.WHOLE), name -> {
                         lastNote = name.value();
                         // A name is put only when its key enters the layer.
                         isLastNameFrozen = !withSortKey && name.sequenceNumber() <= namesSequenceNumber;
-                        lastByName = recordIn(lastNote);
+                        lastByName = rowKeyIn(lastNote);
                         return lastByName;
                     });
                 }
 
                 @Override
-                public @Nullable MemtableEntry get(byte[] record, int maxBytes) {
+                public @Nullable MemtableEntry get(byte[] rowKey, int maxBytes) {
                     if (lastByToken instanceof PackedMap.Entry last
                             && last.sequenceNumber() <= sequenceNumber
                             && (maxBytes <= lastReadAheadBytes || last.value().length < lastReadAheadBytes)
-                            && Arrays.equals(last.key(), record)) {
+                            && Arrays.equals(last.key(), rowKey)) {
                         return new MemtableEntry(last.value());
                     }
-                    byte[] entry = byToken.getUpTo(sequenceNumber, record, maxBytes);
-                    entry = entry == null ? overwritten.get(record, maxBytes) : entry;
+                    byte[] entry = byToken.getUpTo(sequenceNumber, rowKey, maxBytes);
+                    entry = entry == null ? overwritten.get(rowKey, maxBytes) : entry;
                     return entry == null ? null : new MemtableEntry(entry);
                 }
 
                 @Override
-                public boolean contains(byte[] record) {
-                    return (isLastNameFrozen && Arrays.equals(lastByName, record)) || Changes.super.contains(record);
+                public boolean contains(byte[] rowKey) {
+                    return (isLastNameFrozen && Arrays.equals(lastByName, rowKey)) || Changes.super.contains(rowKey);
                 }
 
                 @Override
-                public @Nullable StateHeader replaced(byte[] record) {
-                    return Arrays.equals(lastByName, record)
+                public @Nullable StateHeader replaced(byte[] rowKey) {
+                    return Arrays.equals(lastByName, rowKey)
                             ? replacedIn(lastNote, revision)
-                            : RecentStates.this.replaced(record, revision);
+                            : RecentStates.this.replaced(rowKey, revision);
                 }
 
                 @Override
@@ -252,9 +252,9 @@ final class RecentStates {
         }
 
         private static Iterator<byte[]> map(
-                Iterable<PackedMap.Entry> entries, Function<PackedMap.Entry, byte[]> record) {
+                Iterable<PackedMap.Entry> entries, Function<PackedMap.Entry, byte[]> rowKey) {
             return StreamSupport.stream(entries.spliterator(), false)
-                    .map(record)
+                    .map(rowKey)
                     .iterator();
         }
     }

@@ -29,7 +29,7 @@ import java.util.function.BiPredicate;
  */
 final class RepeatedChanges {
     /** Of changes in one log record. Writes of clients may come between two records. */
-    static final int RECORD_BYTES = 256 << 10;
+    static final int LOG_ENTRY_BYTES = 256 << 10;
 
     private RepeatedChanges() {}
 
@@ -51,25 +51,25 @@ final class RepeatedChanges {
             CompletableFuture<PersistCallback.Outcome> answer = new CompletableFuture<>();
             boolean isQueued;
             synchronized (memtable) {
-                isQueued = memtable.top() == layer && log.test(nextRecord(partition, layer, keys), answer::complete);
+                isQueued = memtable.top() == layer && log.test(nextLogEntry(partition, layer, keys), answer::complete);
             }
             isDurable = isQueued && answer.join() == PersistCallback.Outcome.DURABLE;
         } while (isDurable && keys.hasNext());
         return isDurable;
     }
 
-    private static List<Mutation> nextRecord(int partition, Layer layer, Iterator<PackedMap.Entry> keys) {
-        List<Mutation> record = new ArrayList<>();
+    private static List<Mutation> nextLogEntry(int partition, Layer layer, Iterator<PackedMap.Entry> keys) {
+        List<Mutation> logEntry = new ArrayList<>();
         List<KeyDigest> removed = new ArrayList<>();
         int bytes = 0;
-        while (bytes < RECORD_BYTES && keys.hasNext()) {
+        while (bytes < LOG_ENTRY_BYTES && keys.hasNext()) {
             byte[] next = keys.next().key();
             // Not from the iterator, which may have read this entry before the last record.
             MemtableEntry entry = layer.states().get(next, PackedMap.WHOLE);
             if (entry != null) {
                 Key key = StateKeys.key(next);
                 VersionSet state = entry.state();
-                record.add(new Mutation.SetState(partition, key, state));
+                logEntry.add(new Mutation.SetState(partition, key, state));
                 if (entry.isRemoval()) {
                     // A purge removes a key only if its state has the given digest, and the file's state is unknown. So
                     // a removal is logged as an empty state, and then the purge of that state.
@@ -79,7 +79,7 @@ final class RepeatedChanges {
             }
         }
         // Also if no key was removed: the log fsyncs purges whatever durability is configured.
-        record.add(new Mutation.Purge(partition, layer.purgedFence(), removed));
-        return record;
+        logEntry.add(new Mutation.Purge(partition, layer.purgedFence(), removed));
+        return logEntry;
     }
 }

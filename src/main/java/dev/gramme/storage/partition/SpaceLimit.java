@@ -1,6 +1,6 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.storage.file.StoreCopy;
+import dev.gramme.storage.file.StoreRewrite;
 
 /**
  * The threshold from which a partition's file is replaced by a copy of its live data, to free the space of overwritten
@@ -18,6 +18,6 @@ public record SpaceLimit(double times, long minFreedBytes) {
     }
 
     boolean isExceeded(long fileBytes, long neededBytes) {
-        return StoreCopy.isWorthwhile(fileBytes, neededBytes, times) && fileBytes - neededBytes >= minFreedBytes;
+        return StoreRewrite.isWorthwhile(fileBytes, neededBytes, times) && fileBytes - neededBytes >= minFreedBytes;
     }
 }

@@ -147,9 +147,9 @@ final class StateCache {
     }
 
     private byte[] name(int partition, Key key) {
-        byte[] record = StateKeys.of(key);
-        return ByteBuffer.wrap(Arrays.copyOf(record, record.length + Integer.BYTES))
-                .putInt(record.length, generations[partition])
+        byte[] rowKey = StateKeys.of(key);
+        return ByteBuffer.wrap(Arrays.copyOf(rowKey, rowKey.length + Integer.BYTES))
+                .putInt(rowKey.length, generations[partition])
                 .array();
     }
 }

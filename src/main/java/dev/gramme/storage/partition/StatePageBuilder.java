@@ -7,9 +7,9 @@ import dev.gramme.protocol.replica.ReplicaStore.Entry;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Snapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -60,7 +60,7 @@ final class StatePageBuilder implements PartitionScan.PageBuilder<Page> {
     }
 
     @Override
-    public void add(Key key, RunEntry stored, Snapshot file) {
+    public void add(Key key, SstableEntry stored, Snapshot file) {
         add(key, file.state(stored));
     }
 

@@ -7,10 +7,10 @@ import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.ReadError;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
-import dev.gramme.storage.run.FileCopy;
-import dev.gramme.storage.run.IntactStates;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.FileRewrite;
+import dev.gramme.storage.sstable.IntactStates;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CancellationException;
@@ -57,14 +57,14 @@ final class StateSalvage {
             Path copy,
             boolean skipsUnreadable) {
         try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, validVersion, context.disk())) {
-            RunFile file = RunFile.openReadOnly(damaged, source, context.partitions());
+            PartitionFile file = PartitionFile.openReadOnly(damaged, source, context.partitions());
             if (file == null || file.fileVersion().isShorterThan(validVersion)) {
                 throw new StoreBrokenException(
                         "it is at an older state, which may have values that were deleted since");
             }
             requireRoom(damaged, bytes);
             try (Snapshot states = file.snapshot();
-                    FileCopy intact = new FileCopy(copy, context)) {
+                    FileRewrite intact = new FileRewrite(copy, context)) {
                 copy(damaged, new IntactStates(states, partition, context.partitions()), intact, bytes);
                 if (!skipsUnreadable) {
                     source.requireNoFailedRead();
@@ -121,13 +121,13 @@ final class StateSalvage {
         }
     }
 
-    private void copy(Path damaged, IntactStates states, FileCopy into, long bytes) throws IOException {
-        AtomicBoolean hasNewRun = new AtomicBoolean();
-        while (states.next((record, state) -> hasNewRun.set(into.add(record, state)))) {
+    private void copy(Path damaged, IntactStates states, FileRewrite into, long bytes) throws IOException {
+        AtomicBoolean hasNewSstable = new AtomicBoolean();
+        while (states.next((rowKey, state) -> hasNewSstable.set(into.add(rowKey, state)))) {
             if (!isWanted.getAsBoolean()) {
                 throw new CancellationException("the node stops, or the file was removed");
             }
-            if (hasNewRun.getAndSet(false)) {
+            if (hasNewSstable.getAndSet(false)) {
                 requireRoom(damaged, 0);
                 into.mergeTiers(bytes / MERGED_SHARE);
             }

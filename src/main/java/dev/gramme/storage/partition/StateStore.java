@@ -55,19 +55,19 @@ public final class StateStore implements ReplicaStore {
     private final StoredMerkleTrees trees;
     private final StateUpdater updater;
     private final MemtableFlusher flusher;
-    private final BulkFiles bulk;
+    private final TransferredFiles bulk;
     private final PromisedFences promisedFences;
     private final PromisedFences restoreFences;
 
     /**
      * @param memory for the memtables; shared with the hints
-     * @param mark saved by the last checkpoint, with the fences
+     * @param checkpointFile saved by the last checkpoint, with the fences
      */
     public StateStore(
             PartitionFiles files,
             StorageSettings settings,
             Cells memory,
-            CheckpointFile mark,
+            CheckpointFile checkpointFile,
             Supplier<AdmittedWrites> admitted) {
         this.files = files;
         this.settings = settings;
@@ -76,20 +76,20 @@ public final class StateStore implements ReplicaStore {
         Arrays.setAll(
                 memtables,
                 partition ->
-                        new PartitionMemtable(memory, mark.purgedFences().getOrDefault(partition, PurgeFence.NONE)));
+                        new PartitionMemtable(memory, checkpointFile.purgedFences().getOrDefault(partition, PurgeFence.NONE)));
         files.hasPurged(partition -> !purgedFence(partition).isNone());
         this.reader = new LayeredReader(files, memtables);
         this.caches = new LoopCaches(settings, files.known(), memtables);
-        this.promisedFences = new PromisedFences(memtables.length, mark.promisedFences());
-        this.restoreFences = new PromisedFences(memtables.length, mark.restoreFences());
+        this.promisedFences = new PromisedFences(memtables.length, checkpointFile.promisedFences());
+        this.restoreFences = new PromisedFences(memtables.length, checkpointFile.restoreFences());
         this.trees = new StoredMerkleTrees(this, files, memtables, settings.loops());
         this.updater = new StateUpdater(this, files, memtables, caches, trees);
-        this.flusher = new MemtableFlusher(files, memtables, mark.purgedFences());
-        this.bulk = new BulkFiles(this, files);
+        this.flusher = new MemtableFlusher(files, memtables, checkpointFile.purgedFences());
+        this.bulk = new TransferredFiles(this, files);
     }
 
     @Override
-    public BulkFiles bulk() {
+    public TransferredFiles bulk() {
         return bulk;
     }
 
@@ -129,16 +129,16 @@ public final class StateStore implements ReplicaStore {
         if (trees.provesAbsent(partition, key)) {
             return absent(partition);
         }
-        byte[] record = StateKeys.of(key);
+        byte[] rowKey = StateKeys.of(key);
         PartitionMemtable memtable = memtables[partition];
         while (true) {
             Layer top = memtable.top();
-            MemtableEntry newest = top.states().get(record, PackedMap.WHOLE);
+            MemtableEntry newest = top.states().get(rowKey, PackedMap.WHOLE);
             if (newest != null) {
                 return newest.state();
             }
             if (!top.hidesFile()) {
-                return readFile(partition, key, record, cache);
+                return readFile(partition, key, rowKey, cache);
             }
             // The partition was dropped, so a key that the memtable lacks is absent. But if the top layer has changed,
             // a checkpoint may have just moved the state to a new file, and the read starts again.
@@ -164,9 +164,9 @@ public final class StateStore implements ReplicaStore {
         if (top.hidesFile()) {
             return false;
         }
-        byte[] record = StateKeys.of(key);
-        MemtableEntry newest = top.states().get(record, PackedMap.WHOLE);
-        if (newest == null && files.isSurelyAbsent(partition, record)) {
+        byte[] rowKey = StateKeys.of(key);
+        MemtableEntry newest = top.states().get(rowKey, PackedMap.WHOLE);
+        if (newest == null && files.isSurelyAbsent(partition, rowKey)) {
             // A removal entry, which caches the key's absence.
             newest = MemtableEntry.of(null);
         }
@@ -205,8 +205,8 @@ public final class StateStore implements ReplicaStore {
         });
     }
 
-    private VersionSet readFile(int partition, Key key, byte[] record, StateCache cache) {
-        VersionSet stored = files.query(partition, file -> file.read(record));
+    private VersionSet readFile(int partition, Key key, byte[] rowKey, StateCache cache) {
+        VersionSet stored = files.query(partition, file -> file.read(rowKey));
         if (stored == null) {
             cache.setAbsent(key);
             return absent(partition);
@@ -242,13 +242,13 @@ public final class StateStore implements ReplicaStore {
         if (trees.provesAbsent(partition, key)) {
             return 0;
         }
-        byte[] record = StateKeys.of(key);
+        byte[] rowKey = StateKeys.of(key);
         PartitionMemtable memtable = memtables[partition];
         while (true) {
             Layer top = memtable.top();
-            MemtableEntry newest = top.states().get(record, MemtableEntry.HEADER_BYTES);
+            MemtableEntry newest = top.states().get(rowKey, MemtableEntry.HEADER_BYTES);
             if (newest == null && !top.hidesFile()) {
-                Long stored = files.query(partition, file -> file.digest(record));
+                Long stored = files.query(partition, file -> file.digest(rowKey));
                 return stored == null ? 0 : stored;
             }
             // As in read(): a miss counts only if the top layer is still the same.
@@ -322,17 +322,17 @@ public final class StateStore implements ReplicaStore {
     private <P> P inBatch(int partition, Function<BatchRead, P> read) {
         int generation = generation(partition);
         int revision = files.known().revision(partition);
-        BiConsumer<byte[], MemtableEntry> cacheIfCurrent = (record, entry) -> {
+        BiConsumer<byte[], MemtableEntry> cacheIfCurrent = (rowKey, entry) -> {
             StateCache cache = caches.of(partition);
             Layer top = memtables[partition].top();
             // The key may have been written since it was read, and the old state must not be cached then. A newer state
             // leaves the memtable only after the revision has changed, so check the memtable first.
             if (!top.hidesFile()
-                    && top.states().get(record, MemtableEntry.HEADER_BYTES) == null
+                    && top.states().get(rowKey, MemtableEntry.HEADER_BYTES) == null
                     && KnownFiles.isSettled(revision)
                     && files.known().revision(partition) == revision
                     && generation(partition) == generation) {
-                cache.putEncoded(partition, StateKeys.key(record), entry);
+                cache.putEncoded(partition, StateKeys.key(rowKey), entry);
             }
         };
         return reader.search(partition, memtable -> file -> read.apply(new BatchRead(memtable, file, cacheIfCurrent)));

@@ -7,7 +7,7 @@
  * it is fsynced.
  *
  * <p><b>Merkle trees.</b> Keys are stored in token order, each with the digest of its state. The leaves of the tree
- * over them are stored in the same {@linkplain dev.gramme.storage.run runs} as the keys, so they are correct after any
+ * over them are stored in the same {@linkplain dev.gramme.storage.sstable runs} as the keys, so they are correct after any
  * crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly what readers see.
  *
  * <p><b>Key index.</b> Each run also has its keys in the order of bucket and name. A listing merges them with the

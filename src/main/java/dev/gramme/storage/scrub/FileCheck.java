@@ -66,7 +66,7 @@ abstract class FileCheck implements ScrubTask {
     public final ScrubSlice next() {
         long before = bytesRead();
         ScrubSlice slice = readWithRetries();
-        return new ScrubSlice(slice.records(), bytesRead() - before, slice.more(), slice.found());
+        return new ScrubSlice(slice.rows(), bytesRead() - before, slice.more(), slice.found());
     }
 
     private ScrubSlice readWithRetries() {

@@ -42,25 +42,25 @@ final class HintCheck extends FileCheck {
 
     @Override
     Slices resume(ReadOnlyStoreFile bytes, StateFile.FileVersion version) {
-        StateFile file = StateFile.openReadOnly(path, bytes, HintFile.RECORDS);
+        StateFile file = StateFile.openReadOnly(path, bytes, HintFile.ROWS);
         return end -> file == null ? ScrubSlice.NOTHING : read(file, end);
     }
 
     private ScrubSlice read(StateFile file, long end) {
         StateCursor cursor = file.cursor(first);
-        long records = 0;
-        for (byte[] record = cursor.next(); record != null; record = cursor.next()) {
-            StateKeys.hint(record);
+        long rows = 0;
+        for (byte[] rowKey = cursor.next(); rowKey != null; rowKey = cursor.next()) {
+            StateKeys.hint(rowKey);
             if (StateDigest.of(cursor.state()) != cursor.digest()) {
                 throw new StoreBrokenException("the file " + path
-                        + " has a state that does not match its digest at key " + StateFormat.fingerprint(record));
+                        + " has a state that does not match its digest at key " + StateFormat.fingerprint(rowKey));
             }
-            records++;
+            rows++;
             if (bytesRead() >= end) {
-                first = Arrays.copyOf(record, record.length + 1);
-                return ScrubSlice.sound(records, 0, true);
+                first = Arrays.copyOf(rowKey, rowKey.length + 1);
+                return ScrubSlice.sound(rows, 0, true);
             }
         }
-        return ScrubSlice.sound(records, 0, false);
+        return ScrubSlice.sound(rows, 0, false);
     }
 }

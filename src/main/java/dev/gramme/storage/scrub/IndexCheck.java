@@ -6,10 +6,10 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateFormat;
 import dev.gramme.storage.file.StateKeys;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Section;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Section;
+import dev.gramme.storage.sstable.Snapshot;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -76,7 +76,7 @@ final class IndexCheck {
      *
      * @param number of the state within its slice
      */
-    void checkState(Snapshot file, RunEntry entry, long number) {
+    void checkState(Snapshot file, SstableEntry entry, long number) {
         if (entry.isHeader()) {
             sample(number, () -> checkDigest(file, entry));
             return;
@@ -85,7 +85,7 @@ final class IndexCheck {
         if (!file.isOld()) {
             sample(
                     number,
-                    () -> compare(entry, file.find(Section.NAMES.key(IndexKeys.ofRecord(entry.name())), entry.name())));
+                    () -> compare(entry, file.find(Section.NAMES.key(IndexKeys.ofRowKey(entry.name())), entry.name())));
         }
     }
 
@@ -97,14 +97,14 @@ final class IndexCheck {
         }
     }
 
-    private void checkDigest(Snapshot file, RunEntry entry) {
+    private void checkDigest(Snapshot file, SstableEntry entry) {
         if (StateDigest.of(file.state(entry)) != entry.digest()) {
             throw new StoreBrokenException("the file " + path + " has a state that does not match its digest at key "
                     + StateFormat.fingerprint(entry.name()));
         }
     }
 
-    private void compare(RunEntry entry, @Nullable RunEntry other) {
+    private void compare(SstableEntry entry, @Nullable SstableEntry other) {
         if (other == null || other.visibility() != entry.visibility()) {
             mismatch = "has an index that does not match its records at " + StateFormat.fingerprint(entry.name());
         }
@@ -142,14 +142,14 @@ final class IndexCheck {
             fileOfEntries = file;
         }
         long number = 0;
-        while (entries.next() instanceof RunEntry entry) {
+        while (entries.next() instanceof SstableEntry entry) {
             if (!entry.isRemoval() && section == Section.RECORDS) {
                 checkDigest(file, entry);
             }
             if (!entry.isRemoval() && (section == Section.RECORDS || section == Section.NAMES)) {
                 sample(number++, () -> {
-                    byte[] record = StateKeys.of(IndexKeys.key(entry.name(), partitions));
-                    compare(entry, file.find(Section.STATES.key(record), record));
+                    byte[] rowKey = StateKeys.of(IndexKeys.key(entry.name(), partitions));
+                    compare(entry, file.find(Section.STATES.key(rowKey), rowKey));
                 });
             }
             if (bytesRead.getAsLong() >= endBytes) {

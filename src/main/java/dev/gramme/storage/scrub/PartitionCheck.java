@@ -6,8 +6,8 @@ import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.partition.PartitionFiles;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Snapshot;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -52,7 +52,7 @@ final class PartitionCheck extends FileCheck {
 
     @Override
     Slices resume(ReadOnlyStoreFile bytes, StateFile.FileVersion version) {
-        RunFile found = RunFile.openReadOnly(path, bytes, partitions);
+        PartitionFile found = PartitionFile.openReadOnly(path, bytes, partitions);
         if (found == null || found.fileVersion().isShorterThan(version)) {
             throw new StoreBrokenException("the file " + path + " has lost its end: it has "
                     + (found == null ? "nothing" : found.fileVersion()) + ", and should have at least " + version);
@@ -65,9 +65,9 @@ final class PartitionCheck extends FileCheck {
     }
 
     private ScrubSlice read(Snapshot snapshot, @Nullable StateCheck states, long end) {
-        long records = 0;
+        long rows = 0;
         if (states != null && firstLeaf < MerkleTree.LEAVES) {
-            records = states.read(indexCheck, () -> bytesRead() >= end);
+            rows = states.read(indexCheck, () -> bytesRead() >= end);
             firstLeaf = states.leaf();
         }
         String mismatch = firstLeaf < MerkleTree.LEAVES ? null : indexCheck.read(snapshot, end);
@@ -76,6 +76,6 @@ final class PartitionCheck extends FileCheck {
             String what = "the file " + path + " " + mismatch + "; its index is built again";
             return ScrubSlice.damaged(0, ScrubFinding.now(path, -1, what));
         }
-        return ScrubSlice.sound(records, 0, !indexCheck.isDone());
+        return ScrubSlice.sound(rows, 0, !indexCheck.isDone());
     }
 }

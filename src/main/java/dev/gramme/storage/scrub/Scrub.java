@@ -46,7 +46,7 @@ public final class Scrub implements Runnable {
     private final Deque<ScrubFinding> found = new ArrayDeque<>();
     private int requestedParts;
     private long intervalMillis;
-    private long records;
+    private long rows;
     private long bytes;
     private long findings;
     /** Whether every part so far was read, of those that an operator asked for. */
@@ -58,9 +58,9 @@ public final class Scrub implements Runnable {
      * The progress: the next part, when the previous one was read, and when all were last read without a failure. Only
      * this scrub's thread changes it.
      */
-    private volatile ScrubMark mark;
+    private volatile ScrubProgress progress;
     /** The mark that the file has. Only this scrub's thread uses it. */
-    private ScrubMark saved;
+    private ScrubProgress saved;
 
     private volatile boolean stopping;
     private volatile @Nullable Thread thread;
@@ -77,21 +77,21 @@ public final class Scrub implements Runnable {
         this.parts = parts;
         this.exists = exists;
         this.tasks = tasks;
-        this.mark = readMark();
-        this.saved = mark;
+        this.progress = readProgress();
+        this.saved = progress;
     }
 
-    private ScrubMark readMark() {
+    private ScrubProgress readProgress() {
         long now = System.currentTimeMillis();
         try {
-            ScrubMark read = ScrubMark.read(file.path(), now);
-            return new ScrubMark(read.next() % parts, Math.min(now, read.lastMillis()), read.completeMillis());
+            ScrubProgress read = ScrubProgress.read(file.path(), now);
+            return new ScrubProgress(read.next() % parts, Math.min(now, read.lastMillis()), read.completeMillis());
         } catch (IOException damaged) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "{0}; the scrub starts again with the first part",
                     damaged.getMessage());
-            return new ScrubMark(0, now, 0);
+            return new ScrubProgress(0, now, 0);
         }
     }
 
@@ -131,11 +131,11 @@ public final class Scrub implements Runnable {
         return new ScrubStatus(
                 requested.size(),
                 requestedParts,
-                records,
+                rows,
                 bytes,
                 findings,
                 new ArrayList<>(found),
-                mark.completeMillis());
+                progress.completeMillis());
     }
 
     public void stop() {
@@ -152,11 +152,11 @@ public final class Scrub implements Runnable {
             if (left > 0) {
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Math.min(left, POLL_MILLIS)));
             } else if (first == null) {
-                finishRegular(read(mark.next(), REGULAR_BYTES_PER_SECOND, () -> true));
+                finishRegular(read(progress.next(), REGULAR_BYTES_PER_SECOND, () -> true));
             } else {
                 finishRequested(first, read(first, REQUESTED_BYTES_PER_SECOND, () -> firstRequested() != null));
             }
-            saveMark();
+            saveProgress();
         }
     }
 
@@ -172,32 +172,32 @@ public final class Scrub implements Runnable {
             if (requested.isEmpty()) {
                 // All parts have just been read, so the regular scrub starts again.
                 long now = System.currentTimeMillis();
-                mark = new ScrubMark(0, now, isRequestedWhole ? now : mark.completeMillis());
+                progress = new ScrubProgress(0, now, isRequestedWhole ? now : progress.completeMillis());
             }
         }
     }
 
     /** How long until the regular scrub reads its next part. */
     private synchronized long millisToNextPart(long nowMillis) {
-        return intervalMillis == 0 ? POLL_MILLIS : mark.lastMillis() + intervalMillis / parts - nowMillis;
+        return intervalMillis == 0 ? POLL_MILLIS : progress.lastMillis() + intervalMillis / parts - nowMillis;
     }
 
     private synchronized void finishRegular(boolean isRead) {
         if (!stopping) {
             long now = System.currentTimeMillis();
-            int next = (mark.next() + 1) % parts;
+            int next = (progress.next() + 1) % parts;
             // Part 0 begins a new pass. A pass counts as complete only if none of its parts failed.
-            isRegularWhole = isRead && (mark.next() == 0 || isRegularWhole);
-            mark = new ScrubMark(next, now, next == 0 && isRegularWhole ? now : mark.completeMillis());
+            isRegularWhole = isRead && (progress.next() == 0 || isRegularWhole);
+            progress = new ScrubProgress(next, now, next == 0 && isRegularWhole ? now : progress.completeMillis());
         }
     }
 
     /** Without the lock, because event loops ask for the {@link #status}. */
-    private void saveMark() {
-        if (saved.equals(mark)) {
+    private void saveProgress() {
+        if (saved.equals(progress)) {
             return;
         }
-        saved = mark;
+        saved = progress;
         try {
             directory.requireMounted();
             saved.write(file);
@@ -246,7 +246,7 @@ public final class Scrub implements Runnable {
     }
 
     private synchronized void count(ScrubSlice slice) {
-        records += slice.records();
+        rows += slice.rows();
         bytes += slice.bytes();
         for (ScrubFinding finding : slice.found()) {
             findings++;

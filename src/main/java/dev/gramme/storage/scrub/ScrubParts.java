@@ -5,7 +5,7 @@ import dev.gramme.storage.DamageReport;
 import dev.gramme.storage.StateAndHintStores;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
 import java.nio.file.Path;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 public final class ScrubParts {
     private final StateAndHintStores stores;
     private final LogWriter log;
-    private final LogEndMark logEnd;
+    private final LogEndMarker logEnd;
     private final Checkpointer checkpointer;
     private final DamageReport damageReport;
     private final SortedMap<String, byte[]> saved;
@@ -33,7 +33,7 @@ public final class ScrubParts {
     public ScrubParts(
             StateAndHintStores stores,
             LogWriter log,
-            LogEndMark logEnd,
+            LogEndMarker logEnd,
             Checkpointer checkpointer,
             DamageReport damageReport,
             SortedMap<String, byte[]> saved) {
@@ -97,9 +97,9 @@ public final class ScrubParts {
     private SortedMap<String, SmallFilesCheck.Rewrite> smallFiles(DataDirectory directory) {
         SortedMap<String, SmallFilesCheck.Rewrite> all = new TreeMap<>();
         all.put(IncompletePartitionsFile.NAME, stores.incomplete()::rewrite);
-        all.put(LogEndMark.NAME, logEnd::rewrite);
+        all.put(LogEndMarker.NAME, logEnd::rewrite);
         all.put("identity", directory::rewriteIdentity);
-        if (checkpointer.hasMark()) {
+        if (checkpointer.hasCheckpointFile()) {
             all.put("checkpoint", checkpointer::request);
         }
         saved.keySet()

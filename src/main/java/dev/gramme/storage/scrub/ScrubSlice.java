@@ -6,12 +6,12 @@ import java.util.List;
  * The result of one step of the scrub, the background search for damage on the disk. A {@link ScrubTask} reads its
  * files in such short steps, so that the scrub can pause in between.
  *
- * @param records how many keys, hints, log frames or metadata files were read and are intact
+ * @param rows how many keys, hints, log frames or metadata files were read and are intact
  * @param bytes that were read
  * @param more whether the task has more to read
  * @param found the damage that this step found
  */
-record ScrubSlice(long records, long bytes, boolean more, List<ScrubFinding> found) {
+record ScrubSlice(long rows, long bytes, boolean more, List<ScrubFinding> found) {
     /** There was nothing to read. */
     static final ScrubSlice NOTHING = new ScrubSlice(0, 0, false, List.of());
     /** The file was replaced during the step, which must be repeated. */
@@ -21,8 +21,8 @@ record ScrubSlice(long records, long bytes, boolean more, List<ScrubFinding> fou
         found = List.copyOf(found);
     }
 
-    static ScrubSlice sound(long records, long bytes, boolean more) {
-        return new ScrubSlice(records, bytes, more, List.of());
+    static ScrubSlice sound(long rows, long bytes, boolean more) {
+        return new ScrubSlice(rows, bytes, more, List.of());
     }
 
     /** The task ends with this finding. */

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param partsLeft parts that are still to be read, of those that an operator asked for last
  * @param partsRequested how many parts those were
- * @param records how many keys, hints, log frames and metadata files were found intact since the node started
+ * @param rows how many keys, hints, log frames and metadata files were found intact since the node started
  * @param bytes that were read since the node started
  * @param findingCount how much damage was found since the node started
  * @param lastFindings the last findings, the newest last
@@ -16,7 +16,7 @@ import java.util.List;
 public record ScrubStatus(
         int partsLeft,
         int partsRequested,
-        long records,
+        long rows,
         long bytes,
         long findingCount,
         List<ScrubFinding> lastFindings,

@@ -5,9 +5,9 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.file.StateFormat;
 import dev.gramme.storage.file.StateKeys;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Snapshot;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +24,7 @@ final class StateCheck {
     private final long[] expected;
     private final EntryCursor cursor;
 
-    private @Nullable RunEntry next;
+    private @Nullable SstableEntry next;
     private int leaf;
     private long sum;
 
@@ -48,7 +48,7 @@ final class StateCheck {
 
     /** Reads whole leaves, at least one, until it {@code isEnough}. Returns how many states they have. */
     long read(IndexCheck index, BooleanSupplier isEnough) {
-        long records = 0;
+        long rows = 0;
         for (; next != null; next = cursor.next()) {
             Key key = StateKeys.key(next.name());
             int leafOfKey = MerkleTree.leafOf(key.token(), partitions);
@@ -58,16 +58,16 @@ final class StateCheck {
             if (leafOfKey > leaf) {
                 advanceTo(leafOfKey);
                 if (isEnough.getAsBoolean()) {
-                    return records;
+                    return rows;
                 }
             }
             if (!next.isRemoval()) {
-                index.checkState(file, next, records++);
+                index.checkState(file, next, rows++);
                 sum += MerkleTree.entryHash(key.token(), next.digest());
             }
         }
         advanceTo(MerkleTree.LEAVES);
-        return records;
+        return rows;
     }
 
     /** All states before this leaf have been read. */

@@ -5,18 +5,18 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.restore.PartitionChoice;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.protocol.core.PurgeFences;
-import dev.gramme.tools.backup.RestoreRun.FailedException;
+import dev.gramme.tools.backup.RestoreJob.FailedException;
 import dev.gramme.tools.rest.RestClient;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a {@link RestoreRun} from bringing back values whose tombstones the cluster has purged. It gives each file its
+ * Keeps a {@link RestoreJob} from bringing back values whose tombstones the cluster has purged. It gives each file its
  * fence, and refuses the restore, or limits it to the lost partitions, if files are too old.
  */
 final class AgeCheck {
-    private final RestoreRun.Settings settings;
+    private final RestoreJob.Settings settings;
     private final Manifest manifest;
     private final RestoreTarget target;
     private final RestorePlan plan;
@@ -28,7 +28,7 @@ final class AgeCheck {
      * @param firstRestore when the target first received a backup of the same cluster; null if never
      */
     AgeCheck(
-            RestoreRun.Settings settings,
+            RestoreJob.Settings settings,
             Manifest manifest,
             RestoreTarget target,
             RestorePlan plan,
@@ -55,7 +55,7 @@ final class AgeCheck {
         }
         // Deletes in the backup's own cluster do not matter here. But this cluster may have deleted values that an
         // earlier restore brought in.
-        return firstRestore == null ? PurgeFence.HIGHEST : FirstRestoreMark.fence(firstRestore);
+        return firstRestore == null ? PurgeFence.HIGHEST : FirstRestoreMarker.fence(firstRestore);
     }
 
     /**

@@ -65,7 +65,7 @@ final class BackedUpBuckets {
     private static List<BucketProperties> page(RestClient node, String after) {
         HttpResponse<byte[]> answer = node.send(
                 "/v1/backup/catalogue?after=" + URLEncoder.encode(after, StandardCharsets.UTF_8),
-                RestClient.DEFAULT_PATIENCE,
+                RestClient.DEFAULT_TIMEOUT,
                 request -> request);
         if (answer.statusCode() == 200
                 && MessageCodec.decode(Bytes.of(answer.body())) instanceof Message.CataloguePage page) {

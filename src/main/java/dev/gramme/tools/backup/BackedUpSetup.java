@@ -58,7 +58,7 @@ record BackedUpSetup(ClusterSetup setup, @Nullable String accessKeys) {
 
     private static String secrets(RestClient nodes) {
         HttpResponse<byte[]> answer = nodes.send(
-                KEYS_PATH, RestClient.DEFAULT_PATIENCE, request -> request.POST(HttpRequest.BodyPublishers.noBody()));
+                KEYS_PATH, RestClient.DEFAULT_TIMEOUT, request -> request.POST(HttpRequest.BodyPublishers.noBody()));
         if (answer.statusCode() != 200) {
             throw new RestClient.RequestFailedException(ProblemText.describe(answer), false);
         }

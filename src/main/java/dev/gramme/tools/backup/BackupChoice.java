@@ -128,7 +128,7 @@ public final class BackupChoice {
                 known.addAll(history.predecessors(manifest));
             }
         }
-        switch (Succession.of(chosen, other, known, FirstRestoreMark.restoresIn(backup, other))) {
+        switch (Succession.of(chosen, other, known, FirstRestoreMarker.restoresIn(backup, other))) {
             case REPLACED ->
                 System.err.println("gramme: using backup " + chosen.name()
                         + ", of the cluster that has replaced that of " + other.name());

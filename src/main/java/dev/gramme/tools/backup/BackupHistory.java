@@ -4,7 +4,7 @@ import dev.gramme.api.backup.BackupList;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.tools.Workers;
-import dev.gramme.tools.backup.chain.DamageMarks;
+import dev.gramme.tools.backup.chain.DamageMarkers;
 import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.DamageException;
@@ -161,7 +161,7 @@ public final class BackupHistory {
                 location.list(DataFiles.FOLDER).stream()
                         .map(Location.Entry::name)
                         .toList(),
-                new DamageMarks(location).files());
+                new DamageMarkers(location).files());
         List<BackupList.Listed> all = readAll(manifest -> listed(manifest, manifest.isSound(files)));
         Map<String, String> lastOfCluster = new TreeMap<>();
         all.forEach(each -> lastOfCluster.put(String.valueOf(each.clusterId()), each.backup()));

@@ -64,11 +64,11 @@ public final class LocationCheck {
                 Workers.forEach(unchecked, "partitions of " + name + " checked", file -> check(file, manifest));
             }
         }
-        Set<String> found = new TreeSet<>(blocks.marks().files());
+        Set<String> found = new TreeSet<>(blocks.markers().files());
         SortedSet<String> damaged = new TreeSet<>(backupsWith(found));
         damaged.addAll(history.damaged());
         damaged.remove(verified.name());
-        found.removeAll(blocks.marks().markedBy(history.written(history.names().getLast())));
+        found.removeAll(blocks.markers().markedBy(history.written(history.names().getLast())));
         return new Result(
                 others.size(), List.copyOf(damaged), !backupsWith(found).isEmpty());
     }
@@ -89,7 +89,7 @@ public final class LocationCheck {
             List<String> names = chain.names();
             for (int i = 0; i < names.size(); i++) {
                 if (checked.add(names.get(i)) && chain.isIntact(i)) {
-                    blocks.marks().remove(names.get(i));
+                    blocks.markers().remove(names.get(i));
                 }
             }
         }
@@ -101,7 +101,7 @@ public final class LocationCheck {
         if (damaged.isEmpty()) {
             return List.of();
         }
-        Set<String> names = new TreeSet<>(blocks.marks().files());
+        Set<String> names = new TreeSet<>(blocks.markers().files());
         archive.location().list(DataFiles.FOLDER).forEach(file -> names.add(file.name()));
         DataFiles files = new DataFiles(names, damaged);
         return history

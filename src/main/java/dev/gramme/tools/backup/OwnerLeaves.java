@@ -1,7 +1,7 @@
 package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.BackupManifest;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.restore.UnverifiedLeaves;
 import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.backup.source.UnavailableException;
@@ -47,7 +47,7 @@ final class OwnerLeaves {
                 } catch (UnavailableException seenByTheReads) {
                     return UnverifiedLeaves.all(partitions);
                 }
-                if (member.copy(partition) != CopyState.INTACT) {
+                if (member.condition(partition) != ReplicaCondition.INTACT) {
                     return UnverifiedLeaves.all(partitions);
                 }
             }

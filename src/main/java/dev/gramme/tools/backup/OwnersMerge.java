@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class OwnersMerge {
     /** Receives the copies of one key. */
-    interface Copies {
+    interface Replicas {
         /** Returns whether to go on. */
-        boolean accept(List<Message.KeyState> copies) throws IOException;
+        boolean accept(List<Message.KeyState> replicas) throws IOException;
     }
 
     /** @param cursor null for a hint */
@@ -47,7 +47,7 @@ final class OwnersMerge {
     }
 
     /** Merges the owners' answers to a request, and the hints that pass its filter. */
-    void read(KeyFilter filter, Function<BackupSource, PageCursor> request, Copies receiver)
+    void read(KeyFilter filter, Function<BackupSource, PageCursor> request, Replicas receiver)
             throws UnavailableException, IOException {
         Queue<Head> heads = new PriorityQueue<>(
                 Comparator.comparing((Head head) -> head.keyState().key(), filter.order()));
@@ -58,13 +58,13 @@ final class OwnersMerge {
         boolean goesOn = true;
         while (goesOn && !heads.isEmpty()) {
             Key key = heads.element().keyState().key();
-            List<Message.KeyState> copies = new ArrayList<>(owners.size());
+            List<Message.KeyState> replicas = new ArrayList<>(owners.size());
             while (!heads.isEmpty() && heads.element().keyState().key().equals(key)) {
                 Head head = heads.remove();
-                copies.add(head.keyState());
+                replicas.add(head.keyState());
                 advance(head.cursor(), heads);
             }
-            goesOn = receiver.accept(copies);
+            goesOn = receiver.accept(replicas);
         }
     }
 

@@ -3,7 +3,7 @@ package dev.gramme.tools.backup;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Units;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.tools.Workers;
 import dev.gramme.tools.location.Archive;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a {@link PartitionBackup} for each partition, several at a time, and collects their files and warnings for the
- * manifest. {@link BackupRun} calls {@link #run} a second time if some partitions could not be read completely; the
+ * manifest. {@link BackupJob} calls {@link #run} a second time if some partitions could not be read completely; the
  * better of the two reads counts.
  *
  * <p>Comparing a partition with the last backup is cheap, so many threads do that. Copying one is not, and a semaphore
@@ -204,7 +204,7 @@ final class ParallelBackup {
     /** Returns, for each partition, the owners whose intact copies the backup has. */
     synchronized List<List<String>> contributors() {
         return reads.values().stream()
-                .map(read -> read.evidence().copies(CopyState.INTACT).stream()
+                .map(read -> read.evidence().conditions(ReplicaCondition.INTACT).stream()
                         .map(NodeId::name)
                         .toList())
                 .toList();

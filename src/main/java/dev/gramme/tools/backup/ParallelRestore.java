@@ -23,7 +23,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the pages of a backup to the cluster, several files at a time. {@link RestoreRun} does that twice: first the
+ * Sends the pages of a backup to the cluster, several files at a time. {@link RestoreJob} does that twice: first the
  * nodes store the states, and then they read them back and report the {@link KeptKeys}.
  *
  * <p>Each page passes through the {@link RestorePlan}, which may skip states or move them to another bucket. A page

@@ -216,7 +216,7 @@ final class PartitionBackup {
             }
             if (base.entry() instanceof BackupManifest.File last
                     && Long.toHexString(root).equals(last.root())) {
-                return result(last, read.copies());
+                return result(last, read.conditions());
             }
         }
         return extend(base, hints);
@@ -250,7 +250,7 @@ final class PartitionBackup {
             return extend(previous.afterDamage(base.chain().repaired().getFirst()), hints, memory);
         }
         PartitionChanges changes = new PartitionChanges(
-                partition, partitions, index, sources(read.ownersToRead()), sources(read.copies()), hints.keySet());
+                partition, partitions, index, sources(read.ownersToRead()), sources(read.conditions()), hints.keySet());
         return (changes.isLarge() && !tryPermit()) || hasFailed.getAsBoolean() ? null : fetch(base, hints, changes);
     }
 
@@ -271,7 +271,7 @@ final class PartitionBackup {
             BackupSource owner = members.source(id);
             try {
                 long root = recent ? owner.recentRoot(partition, partitions) : owner.root(partition, partitions);
-                read.answered(id, root, owner.copy(partition));
+                read.answered(id, root, owner.condition(partition));
             } catch (UnavailableException e) {
                 failed(id, e.getMessage());
             }
@@ -332,7 +332,7 @@ final class PartitionBackup {
                 Increment.Result increment = changes.fetch(merge, writer, base.merges());
                 List<NodeId> restarted = owners.stream()
                         .filter(owner ->
-                                read.hasWorsened(owner, members.source(owner).copy(partition)))
+                                read.hasWorsened(owner, members.source(owner).condition(partition)))
                         .toList();
                 if (restarted.isEmpty()) {
                     return increment.states() == 0 ? new Result(null) : result(finish(base, writer, increment), owners);

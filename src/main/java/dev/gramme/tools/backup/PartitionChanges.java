@@ -88,8 +88,8 @@ final class PartitionChanges {
         Increment increment = new Increment(index, partitions);
         for (KeyFilter filter : filters(owners, increment)) {
             BitSet within = filter == KeyFilter.Kind.ALL ? leaves : new BitSet();
-            owners.read(filter, owner -> owner.states(partition, within, filter), copies -> {
-                Message.KeyState merged = Increment.merged(copies);
+            owners.read(filter, owner -> owner.states(partition, within, filter), replicas -> {
+                Message.KeyState merged = Increment.merged(replicas);
                 if (increment.offer(merged)) {
                     writer.add(merged);
                 }
@@ -104,9 +104,9 @@ final class PartitionChanges {
         if (hasFilters && index.bytes() >= LEAST_BYTES_FOR_DIGESTS) {
             long mostLookups = Math.min(MAX_LOOKUPS, index.bytes() / LOOKUP_BYTES);
             List<Long> changed = new ArrayList<>();
-            owners.read(KeyFilter.Kind.ALL, owner -> owner.digests(partition, leaves), copies -> {
-                long token = copies.getFirst().key().token().high();
-                if (!increment.keepIfUnchanged(copies) && (changed.isEmpty() || changed.getLast() != token)) {
+            owners.read(KeyFilter.Kind.ALL, owner -> owner.digests(partition, leaves), replicas -> {
+                long token = replicas.getFirst().key().token().high();
+                if (!increment.keepIfUnchanged(replicas) && (changed.isEmpty() || changed.getLast() != token)) {
                     changed.add(token);
                 }
                 return changed.size() <= mostLookups;

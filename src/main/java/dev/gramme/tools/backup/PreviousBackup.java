@@ -147,7 +147,7 @@ final class PreviousBackup {
         for (int i = 0; i < names.size(); i++) {
             String name = names.get(i);
             boolean isTrusted = intact.contains(name) || (!isItsTurn && isUntouched(name));
-            if (blocks.marks().files().contains(name) || !(isTrusted || chain.isIntact(i))) {
+            if (blocks.markers().files().contains(name) || !(isTrusted || chain.isIntact(i))) {
                 System.err.println("gramme: " + archive.location().describe(DataFiles.FOLDER + name)
                         + " is damaged; fetching the partition again");
                 return i;

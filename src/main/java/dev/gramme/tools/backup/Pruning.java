@@ -3,7 +3,7 @@ package dev.gramme.tools.backup;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.tools.Workers;
-import dev.gramme.tools.backup.chain.DamageMarks;
+import dev.gramme.tools.backup.chain.DamageMarkers;
 import dev.gramme.tools.backup.chain.DataFiles;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Location;
@@ -21,7 +21,7 @@ import java.util.Set;
  *
  * <p>A backup consists of a manifest and the data files that it lists, and backups share the files of unchanged
  * partitions. Manifests are deleted first, so a crash never leaves a backup without its files. A damaged manifest
- * stays, and so do the files that are older than it. A backup is spared while it has a {@link ReaderMark}, a file
+ * stays, and so do the files that are older than it. A backup is spared while it has a {@link ReaderMarker}, a file
  * which shows that a restore or an export is reading it.
  */
 public final class Pruning {
@@ -49,9 +49,9 @@ public final class Pruning {
             return List.of();
         }
         List<Location.Entry> listed = location.list(DataFiles.FOLDER);
-        DamageMarks marks = new DamageMarks(location);
+        DamageMarkers markers = new DamageMarkers(location);
         DataFiles files =
-                new DataFiles(listed.stream().map(Location.Entry::name).toList(), marks.files());
+                new DataFiles(listed.stream().map(Location.Entry::name).toList(), markers.files());
         lock.confirm();
         List<String> expired = expired(history, files, made, retention);
         lock.confirm();
@@ -64,7 +64,7 @@ public final class Pruning {
             keepFilesOf(kept, listed, files);
             lock.confirm();
             Workers.forEach(files.unneeded(), "files removed", name -> location.delete(DataFiles.FOLDER + name));
-            marks.files().stream().filter(name -> !files.isKept(name)).toList().forEach(marks::remove);
+            markers.files().stream().filter(name -> !files.isKept(name)).toList().forEach(markers::remove);
         }
         return expired;
     }
@@ -84,20 +84,20 @@ public final class Pruning {
                 new ArrayList<>(history.readAll(manifest -> manifest.describe(manifest.isSound(files))));
         all.removeIf(each -> each.name().compareTo(made.name()) >= 0);
         all.add(made.describe(made.isSound(files)));
-        Retention.Verdict verdict = retention.judge(all, beingRead(made.name()));
-        if (!verdict.beforeLoss().isEmpty()) {
+        Retention.Decision decision = retention.judge(all, beingRead(made.name()));
+        if (!decision.beforeLoss().isEmpty()) {
             String largest = all.reversed().stream()
-                    .filter(each -> verdict.beforeLoss().contains(each.name()))
+                    .filter(each -> decision.beforeLoss().contains(each.name()))
                     .max(Comparator.comparingLong(each -> each.size().states()))
                     .orElseThrow()
                     .name();
             System.err.println("gramme: warning: keeping "
-                    + Units.count(verdict.beforeLoss().size(), "old backup")
+                    + Units.count(decision.beforeLoss().size(), "old backup")
                     + " of another cluster, or from before or just after a loss of most keys." + " The largest is "
                     + largest
                     + ". If you no longer need them, back up once with --prune-lost");
         }
-        List<String> expired = new ArrayList<>(verdict.expired());
+        List<String> expired = new ArrayList<>(decision.expired());
         if (retention.acceptsLoss()) {
             expired.addAll(history.damaged());
         }
@@ -120,7 +120,7 @@ public final class Pruning {
     }
 
     /**
-     * Returns the backups that have a {@link ReaderMark}, and deletes expired marks. The modification time of the
+     * Returns the backups that have a {@link ReaderMarker}, and deletes expired marks. The modification time of the
      * newest manifest serves as the present, so that only the clock of the storage counts.
      */
     private Set<String> beingRead(String newest) throws IOException {
@@ -129,8 +129,8 @@ public final class Pruning {
                 : Instant.MIN;
         Set<String> backups = new HashSet<>();
         for (Location.Entry file : location.list("")) {
-            String backup = ReaderMark.backupOf(file.name());
-            if (backup != null && file.modified().plus(ReaderMark.LIFETIME).isBefore(now)) {
+            String backup = ReaderMarker.backupOf(file.name());
+            if (backup != null && file.modified().plus(ReaderMarker.LIFETIME).isBefore(now)) {
                 location.delete(file.name());
             } else if (backup != null) {
                 backups.add(backup);

@@ -24,13 +24,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Merges quarantined partition files into their cluster, with the same plan and requests as a {@link RestoreRun}. The
+ * Merges quarantined partition files into their cluster, with the same plan and requests as a {@link RestoreJob}. The
  * files have no bucket properties, so the cluster's stand in for them. A file that can't be used does not stop
  * the others.
  */
 public final class QuarantineMerge {
     private final RestoreTarget target;
-    private final RestoreRun.Settings settings;
+    private final RestoreJob.Settings settings;
     private final KeptKeys kept;
     private final BackupContents contents;
     private final ProgressLine line = new ProgressLine();
@@ -43,7 +43,7 @@ public final class QuarantineMerge {
     private final SortedMap<String, String> refused = new TreeMap<>();
     private long keyCount;
 
-    public QuarantineMerge(RestoreTarget target, RestoreRun.Settings settings, KeptKeys kept) {
+    public QuarantineMerge(RestoreTarget target, RestoreJob.Settings settings, KeptKeys kept) {
         this.target = target;
         this.settings = settings;
         this.kept = kept;

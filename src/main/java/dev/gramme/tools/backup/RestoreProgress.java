@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.Set;
 
 /**
- * A local file that lists the backup files that a restore has sent, one per line, so that {@link RestoreRun} can skip
+ * A local file that lists the backup files that a restore has sent, one per line, so that {@link RestoreJob} can skip
  * them after an interruption. Its name is a hash of the backup, the destination and the ring version. Thread-safe.
  */
 final class RestoreProgress {

@@ -123,7 +123,7 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     /** Returns the cluster's name, with its id if it has one. */
     String identity() {
-        return FirstRestoreMark.nameOf(cluster(), clusterId);
+        return FirstRestoreMarker.nameOf(cluster(), clusterId);
     }
 
     /**
@@ -157,8 +157,8 @@ public final class RestoreTarget implements RestorePlan.Target {
     }
 
     /** Returns the key in this cluster that records when it first received a backup of the cluster {@code source}. */
-    FirstRestoreMark firstRestoreOf(String source) {
-        return new FirstRestoreMark(nodes, source);
+    FirstRestoreMarker firstRestoreOf(String source) {
+        return new FirstRestoreMarker(nodes, source);
     }
 
     /**

@@ -4,7 +4,7 @@ import dev.gramme.protocol.backup.restore.RestorePlan;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The warnings that a {@link RestoreRun} prints before it writes anything. */
+/** The warnings that a {@link RestoreJob} prints before it writes anything. */
 final class RestoreWarnings {
     private RestoreWarnings() {}
 

@@ -1,7 +1,7 @@
 package dev.gramme.tools.backup;
 
 import dev.gramme.api.backup.SnapshotState;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
 import dev.gramme.protocol.backup.snapshot.SnapshotAttempt;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes the snapshots for {@code gramme backup --consistent}. {@link SnapshotAttempt} has the protocol, and this class
  * is its transport: it sends each step to the members in parallel over HTTP. A snapshot is leased, so the client also
- * renews the leases until {@link BackupRun} closes it.
+ * renews the leases until {@link BackupJob} closes it.
  *
  * <p>A snapshot freezes a member's strong keys at a moment when no transaction is half written. To find that moment,
  * the members briefly hold back transactions. Those that succeed are the <em>participants</em>, and they must include a
@@ -60,8 +60,8 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
     /**
      * Takes the snapshots, and makes the sources read from them. Returns the reason for a failure; empty on success.
      */
-    Optional<Objection> take() {
-        Optional<Objection> failure = attempt.take(this);
+    Optional<Rejection> take() {
+        Optional<Rejection> failure = attempt.take(this);
         if (failure.isEmpty()) {
             sources.values().forEach(source -> source.use(attempt));
             renewals = new RepeatingTask(
@@ -76,7 +76,7 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
      *
      * @param contributors for each partition, the owners whose data the backup has
      */
-    Optional<Objection> verify(List<List<String>> contributors) {
+    Optional<Rejection> verify(List<List<String>> contributors) {
         return attempt.verify(this, contributors);
     }
 
@@ -95,14 +95,14 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
                     .client()
                     .send(
                             "/v1/backups/snapshots/" + id + "?step=" + step.text(),
-                            RestClient.DEFAULT_PATIENCE,
+                            RestClient.DEFAULT_TIMEOUT,
                             request -> request.POST(HttpRequest.BodyPublishers.noBody()));
             if (answer.statusCode() != 200) {
                 return SnapshotReply.failed(
                         answer.statusCode() == 404 ? "it runs a version before 0.5" : ProblemText.describe(answer));
             }
             SnapshotState state = RestClient.read(answer.body(), SnapshotState.class);
-            return new SnapshotReply(Objection.fromText(state.obstacle()), state.ringVersion(), state.majority());
+            return new SnapshotReply(Rejection.fromText(state.obstacle()), state.ringVersion(), state.majority());
         } catch (RestClient.RequestFailedException e) {
             return SnapshotReply.failed(String.valueOf(e.getMessage()));
         }

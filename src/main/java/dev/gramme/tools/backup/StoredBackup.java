@@ -68,8 +68,8 @@ public final class StoredBackup {
     }
 
     /** Keeps {@code --keep} from removing this backup until the mark is closed. */
-    public ReaderMark markAsRead() throws IOException {
-        return ReaderMark.set(archive.location(), manifest.name());
+    public ReaderMarker markAsRead() throws IOException {
+        return ReaderMarker.set(archive.location(), manifest.name());
     }
 
     /** Returns the buckets that have properties of their own. */

@@ -63,14 +63,14 @@ final class Verification {
                 }
             }
             BackupFile.read(archive, file, partitions, buckets, this::add);
-            Manifest.namesIn(file).forEach(blocks.marks()::remove);
+            Manifest.namesIn(file).forEach(blocks.markers()::remove);
             return Optional.empty();
         } catch (IOException e) {
             if (!blocks.isDamage(e)) {
                 throw e;
             }
             String cause = ErrorText.describe(e);
-            Manifest.namesIn(file).filter(cause::contains).forEach(blocks.marks()::add);
+            Manifest.namesIn(file).filter(cause::contains).forEach(blocks.markers()::add);
             return Optional.of(new RestoreResult.Lost(
                     file.partition(), file.keysInAll(), /* whole= */ true, Map.of(), List.of(cause)));
         }
@@ -105,7 +105,7 @@ final class Verification {
             return Optional.of(lost);
         }
         if (depth == Depth.WHOLE_FILES) {
-            chain.names().forEach(blocks.marks()::remove);
+            chain.names().forEach(blocks.markers()::remove);
         }
         return Optional.empty();
     }

@@ -8,17 +8,17 @@
  * data/p0042-ID-full.gb     all states of a partition (package chain)
  * data/p0042-ID-PARENT.inc  the states that have changed since the file PARENT
  * cache/p0042               in S3, copies of a chain's small blocks (ChainCache)
- * damaged/FILE              marks a data file that was found damaged (DamageMarks)
+ * damaged/FILE              marks a data file that was found damaged (DamageMarkers)
  * summaries/p0042-...       finds a full copy after an interruption (PreviousBackup)
- * reading-NAME-ID           marks a backup that is being read (ReaderMark)</pre>
+ * reading-NAME-ID           marks a backup that is being read (ReaderMarker)</pre>
  *
  * <p>Data files never change, so several manifests can list the same file. Nodes send and receive states in
  * <em>pages</em> ({@link dev.gramme.protocol.codec.BackupPage}). Each key comes with its whole state, including
  * siblings and tombstones, so a restore is a merge and can be repeated safely.
  *
- * <p>A backup goes from {@code BackupCommand} through {@link BackupRun} and {@link ParallelBackup} to one
+ * <p>A backup goes from {@code BackupCommand} through {@link BackupJob} and {@link ParallelBackup} to one
  * {@link PartitionBackup} for each partition, which reads from the nodes ({@code BackupSource}). A restore goes from
- * {@code RestoreCommand} through {@link RestoreRun} to {@link ParallelRestore}, which sends the pages of a
+ * {@code RestoreCommand} through {@link RestoreJob} to {@link ParallelRestore}, which sends the pages of a
  * {@link StoredBackup} to the {@link RestoreTarget}.
  *
  * <p><b>A restore must not bring back deleted values.</b> That could happen once the cluster has purged the tombstone

@@ -82,6 +82,6 @@ final class BatchPut {
         if (name == null || name.length == 0 || value == null) {
             throw new BadEntryException(line, "a put needs a key, and a value in text, json or base64");
         }
-        return fields.record(line, name, value, defaultType, encoding, true);
+        return fields.entry(line, name, value, defaultType, encoding, true);
     }
 }

@@ -76,11 +76,11 @@ public record ImportEntry(
      * other run has another key. So a second import of the same file is not taken for a retry, nor is a later row that
      * repeats an earlier one.
      */
-    public String idempotencyKey(String run, int index) {
+    public String idempotencyKey(String jobId, int index) {
         EntryValue value = values.get(index);
         MessageDigest digest = Hashes.digest("SHA-256");
         digest.update(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
-        for (byte[] part : new byte[][] {bytes(run), key, bytes(value.contentType()), value.bytes()}) {
+        for (byte[] part : new byte[][] {bytes(jobId), key, bytes(value.contentType()), value.bytes()}) {
             digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).array());
             digest.update(part);
         }

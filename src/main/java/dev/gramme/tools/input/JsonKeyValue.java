@@ -110,7 +110,7 @@ final class JsonKeyValue {
             throw new BadEntryException(
                     line, isItem ? "not an object with a \"key\" and a \"value\". " + DYNAMODB : NO_RECORD);
         }
-        return fields.record(line, source.key(key, line), source.value(value, line), defaultType, "", false);
+        return fields.entry(line, source.key(key, line), source.value(value, line), defaultType, "", false);
     }
 
     /** Returns any JSON value as text, without white space between its parts. */

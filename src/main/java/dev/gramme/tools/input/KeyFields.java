@@ -51,7 +51,7 @@ public record KeyFields(String key, @Nullable String sort) {
             json.writeEndObject();
         }
         String sortKey = sort == null ? "" : cell(cells, CsvRows.indexOf(names, sort));
-        return record(cell(cells, CsvRows.indexOf(names, key)), sortKey, value.toString(), line);
+        return entry(cell(cells, CsvRows.indexOf(names, key)), sortKey, value.toString(), line);
     }
 
     private static String cell(List<@Nullable String> cells, int index) {
@@ -62,10 +62,10 @@ public record KeyFields(String key, @Nullable String sort) {
     ImportEntry ofObject(JsonParser parser, long line) throws IOException {
         parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
         String value = JsonKeyValue.compact(parser);
-        return record(find(value, key, line), sort == null ? "" : find(value, sort, line), value, line);
+        return entry(find(value, key, line), sort == null ? "" : find(value, sort, line), value, line);
     }
 
-    private ImportEntry record(String name, String sortKey, String value, long line) throws IOException {
+    private ImportEntry entry(String name, String sortKey, String value, long line) throws IOException {
         if (name.isEmpty() || (sort != null && sortKey.isEmpty())) {
             throw new BadEntryException(
                     line,

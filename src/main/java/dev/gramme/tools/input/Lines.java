@@ -45,13 +45,13 @@ final class Lines {
     private ImportEntry parse(String line, ObjectReader objects) throws BadEntryException {
         try (JsonParser parser = JsonKeyValue.JSON.createParser(line)) {
             parser.nextToken();
-            ImportEntry record = objects.read(parser, number);
+            ImportEntry entry = objects.read(parser, number);
             if (parser.nextToken() != null) {
                 throw new BadEntryException(
                         number,
                         "there is more than one object on this line. If files were joined, add a line break between them");
             }
-            return record;
+            return entry;
         } catch (BadEntryException e) {
             throw e;
         } catch (IOException | IllegalArgumentException e) {

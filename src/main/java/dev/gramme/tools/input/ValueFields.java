@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the optional fields of a JSON entry while {@link JsonKeyValue} parses it: {@code contentType}, {@code ttl},
  * {@code expires}, {@code metadata}, and the sort key. Plain objects and the lines of an export both have them. An
- * invalid field is reported only by {@link #record}, so that the parser reaches the end of the object and the import
+ * invalid field is reported only by {@link #entry}, so that the parser reaches the end of the object and the import
  * can continue after it.
  */
 final class ValueFields {
@@ -118,7 +118,7 @@ final class ValueFields {
     }
 
     /** @throws BadEntryException if a field had an invalid value */
-    ImportEntry record(long line, byte[] key, byte[] value, String defaultType, String encoding, boolean isExported)
+    ImportEntry entry(long line, byte[] key, byte[] value, String defaultType, String encoding, boolean isExported)
             throws BadEntryException {
         String type = contentType == null ? defaultType : contentType;
         if (!type.matches("[ -~]+")) {

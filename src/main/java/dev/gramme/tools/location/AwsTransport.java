@@ -61,19 +61,19 @@ final class AwsTransport {
 
     /** @param attempt counts from 1 */
     com.github.davidmoten.aws.lw.client.HttpClient forAttempt(int attempt) {
-        return (url, method, headers, body, connectMillis, patienceMillis) -> {
+        return (url, method, headers, body, connectMillis, timeoutMillis) -> {
             if (url.getHost().contains("_")) {
                 // Java's HttpClient refuses such names, which Compose gives to services. HttpURLConnection takes them.
                 return com.github.davidmoten.aws.lw.client.HttpClient.defaultClient()
-                        .request(url, method, headers, body, (int) CONNECT_TIMEOUT.toMillis(), patienceMillis);
+                        .request(url, method, headers, body, (int) CONNECT_TIMEOUT.toMillis(), timeoutMillis);
             }
-            Duration patience = Duration.ofMillis(patienceMillis);
+            Duration timeout = Duration.ofMillis(timeoutMillis);
             byte[] content = body == null ? new byte[0] : body;
             HttpRequest request = request(url.toString(), headers)
                     .method(method, HttpRequest.BodyPublishers.ofByteArray(content))
-                    .timeout(patience.plusSeconds((long) attempt * content.length / UPLOAD_BYTES_PER_SECOND))
+                    .timeout(timeout.plusSeconds((long) attempt * content.length / UPLOAD_BYTES_PER_SECOND))
                     .build();
-            return send(request, patience);
+            return send(request, timeout);
         };
     }
 
@@ -92,13 +92,13 @@ final class AwsTransport {
         }
     }
 
-    private ResponseInputStream send(HttpRequest request, Duration patience) throws IOException {
+    private ResponseInputStream send(HttpRequest request, Duration timeout) throws IOException {
         String store = request.uri().getAuthority();
         if (!proxy.isUsedFor(request.uri()) || !isProxied.getOrDefault(store, true)) {
-            return send(direct, request, patience);
+            return send(direct, request, timeout);
         }
         try {
-            ResponseInputStream answer = sendThroughProxy(request, patience);
+            ResponseInputStream answer = sendThroughProxy(request, timeout);
             isProxied.putIfAbsent(store, true);
             return answer;
         } catch (InterruptedIOException e) {
@@ -108,14 +108,14 @@ final class AwsTransport {
             if (isProxied.getOrDefault(store, false)) {
                 throw new IOException(failure, e);
             }
-            return sendWithoutProxy(request, patience, failure);
+            return sendWithoutProxy(request, timeout, failure);
         }
     }
 
-    private ResponseInputStream sendThroughProxy(HttpRequest request, Duration patience) throws IOException {
+    private ResponseInputStream sendThroughProxy(HttpRequest request, Duration timeout) throws IOException {
         HttpRequest.Builder authorized = HttpRequest.newBuilder(request, (name, value) -> true);
         proxy.authorization(request.uri()).ifPresent(value -> authorized.header("Proxy-Authorization", value));
-        ResponseInputStream answer = send(client, authorized.build(), patience);
+        ResponseInputStream answer = send(client, authorized.build(), timeout);
         if (answer.statusCode() == PROXY_NEEDS_PASSWORD) {
             answer.close();
             throw new IOException("status 407. Check the user and the password of the proxy");
@@ -123,10 +123,10 @@ final class AwsTransport {
         return answer;
     }
 
-    private ResponseInputStream sendWithoutProxy(HttpRequest request, Duration patience, String failure)
+    private ResponseInputStream sendWithoutProxy(HttpRequest request, Duration timeout, String failure)
             throws IOException {
         try {
-            ResponseInputStream answer = send(direct, request, patience);
+            ResponseInputStream answer = send(direct, request, timeout);
             if (isProxied.putIfAbsent(request.uri().getAuthority(), false) == null) {
                 System.err.println("gramme: warning: " + failure + ". Connecting to "
                         + request.uri().getHost() + " directly. Add it to NO_PROXY, or check the proxy");
@@ -137,13 +137,13 @@ final class AwsTransport {
         }
     }
 
-    private static ResponseInputStream send(HttpClient client, HttpRequest request, Duration patience)
+    private static ResponseInputStream send(HttpClient client, HttpRequest request, Duration timeout)
             throws IOException {
         try {
             HttpResponse<InputStream> answer = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
             // If a proxy refuses the tunnel, there is no body.
             InputStream body =
-                    new TimedBody(Objects.requireNonNullElseGet(answer.body(), InputStream::nullInputStream), patience);
+                    new TimedBody(Objects.requireNonNullElseGet(answer.body(), InputStream::nullInputStream), timeout);
             return new ResponseInputStream(
                     body, answer.statusCode(), answer.headers().map(), body);
         } catch (InterruptedException e) {

@@ -15,14 +15,14 @@ final class TimedBody extends InputStream {
     private static final long LEAST_BYTES_PER_SECOND = 4 << 10;
 
     private final InputStream in;
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private long leftNanos;
 
     /** @param in closing it must end a read that waits */
-    TimedBody(InputStream in, Duration patience) {
+    TimedBody(InputStream in, Duration timeout) {
         this.in = in;
-        this.patienceNanos = patience.toNanos();
-        this.leftNanos = patienceNanos;
+        this.timeoutNanos = timeout.toNanos();
+        this.leftNanos = timeoutNanos;
     }
 
     @Override
@@ -41,7 +41,7 @@ final class TimedBody extends InputStream {
             int read = in.read(bytes, offset, length);
             if (inTime.complete(true)) {
                 long earnedNanos = TimeUnit.SECONDS.toNanos(Math.max(0, read)) / LEAST_BYTES_PER_SECOND;
-                leftNanos = Math.min(patienceNanos, leftNanos - (System.nanoTime() - beganNanos) + earnedNanos);
+                leftNanos = Math.min(timeoutNanos, leftNanos - (System.nanoTime() - beganNanos) + earnedNanos);
                 return read;
             }
         } catch (IOException e) {

@@ -64,7 +64,7 @@ public final class BucketProbe {
         String path =
                 RestPaths.path("kv", bucket, name.key().array(), name.sort().array());
         try {
-            HttpResponse<byte[]> answer = nodes.send(path, RestClient.DEFAULT_PATIENCE, request -> request);
+            HttpResponse<byte[]> answer = nodes.send(path, RestClient.DEFAULT_TIMEOUT, request -> request);
             return switch (answer.statusCode()) {
                 case OK, SIBLINGS -> true;
                 case NOT_FOUND ->

@@ -24,7 +24,7 @@ final class IdentifiedUrls {
     }
 
     /** Returns why credentials must not be sent to a URL now; empty if they may. */
-    Optional<String> objection(String url, Supplier<NodeProbe> probe) {
+    Optional<String> rejection(String url, Supplier<NodeProbe> probe) {
         NodeProbe before = identities.get(url);
         if (before == null || !inDoubt.contains(url)) {
             return Optional.empty();

@@ -26,7 +26,7 @@ final class MemberSearch {
     /** So many connections to a given URL must all reach one process. */
     private static final int CONNECTIONS = 12;
     /** The run of a member that the asked node has refused, or has not heard since its start. */
-    private static final String NO_RUN = "0";
+    private static final String NO_BOOT_ID = "0";
 
     private final RestClient given;
     private final Predicate<Member> isWanted;
@@ -81,40 +81,40 @@ final class MemberSearch {
             }
         }
         if (!identifiable.isEmpty()) {
-            Map<String, String> runs = runs(witness);
+            Map<String, String> bootIds = bootIds(witness);
             probe(identifiable.stream().map(this::advertised).toList());
-            identifiable.forEach(member -> identify(member, runs));
+            identifiable.forEach(member -> identify(member, bootIds));
         }
     }
 
     /** Returns the run of each member; none if the witness is older than 0.6. */
-    private static Map<String, String> runs(RestClient witness) {
-        HttpResponse<byte[]> response = witness.send("/v1/ring", RestClient.DEFAULT_PATIENCE, UnaryOperator.identity());
-        Map<String, String> runs = new HashMap<>();
+    private static Map<String, String> bootIds(RestClient witness) {
+        HttpResponse<byte[]> response = witness.send("/v1/ring", RestClient.DEFAULT_TIMEOUT, UnaryOperator.identity());
+        Map<String, String> bootIds = new HashMap<>();
         if (response.statusCode() == 200) {
             RestClient.read(response.body(), ClientRing.class)
                     .members()
-                    .forEach(member -> runs.put(member.id(), member.run()));
+                    .forEach(member -> bootIds.put(member.id(), member.run()));
         } else if (response.statusCode() != 404) {
             throw new RestClient.RequestFailedException(ProblemText.describe(response), false);
         }
-        return runs;
+        return bootIds;
     }
 
-    private void identify(Member member, Map<String, String> runs) {
+    private void identify(Member member, Map<String, String> bootIds) {
         String url = advertised(member);
         NodeProbe there = at(url);
-        String run = runs.get(member.id());
+        String bootId = bootIds.get(member.id());
         // Version 0.6 omits joining members, and older versions name no run at all. Then the cluster id must do.
-        boolean isThere = run == null
-                ? there.isOfSameCluster(firstGivenNode()) && !runs.containsValue(there.run())
-                : !run.equals(NO_RUN) && run.equals(there.run());
+        boolean isThere = bootId == null
+                ? there.isOfSameCluster(firstGivenNode()) && !bootIds.containsValue(there.bootId())
+                : !bootId.equals(NO_BOOT_ID) && bootId.equals(there.bootId());
         if (!isThere) {
             absent.put(member.id(), url + ": " + there.mismatch());
-            if (run != null && !run.equals(NO_RUN)) {
-                searchGivenUrls(member, run);
+            if (bootId != null && !bootId.equals(NO_BOOT_ID)) {
+                searchGivenUrls(member, bootId);
             }
-        } else if (run == null && there.cluster().isEmpty()) {
+        } else if (bootId == null && there.cluster().isEmpty()) {
             addUnchecked(member);
         } else {
             given.identified(url, there);
@@ -122,18 +122,18 @@ final class MemberSearch {
         }
     }
 
-    private void searchGivenUrls(Member member, String run) {
+    private void searchGivenUrls(Member member, String bootId) {
         probe(given.urls());
         given.urls().stream()
-                .filter(url -> at(url).run().equals(run) && leadsOnlyTo(run, url))
+                .filter(url -> at(url).bootId().equals(bootId) && leadsOnlyTo(bootId, url))
                 .findFirst()
                 .ifPresent(url -> add(member, url));
     }
 
-    private boolean leadsOnlyTo(String run, String url) {
+    private boolean leadsOnlyTo(String bootId, String url) {
         return Stream.generate(() -> NodeProbe.of(given.to(url)))
                 .limit(CONNECTIONS)
-                .allMatch(probe -> probe.run().equals(run));
+                .allMatch(probe -> probe.bootId().equals(bootId));
     }
 
     private void addUnchecked(Member member) {
@@ -160,7 +160,7 @@ final class MemberSearch {
     private NodeProbe firstGivenNode() {
         probe(given.urls());
         List<NodeProbe> all = given.urls().stream().map(this::at).toList();
-        return all.stream().filter(node -> !node.run().isEmpty()).findFirst().orElse(all.getFirst());
+        return all.stream().filter(node -> !node.bootId().isEmpty()).findFirst().orElse(all.getFirst());
     }
 
     private NodeProbe at(String probedUrl) {

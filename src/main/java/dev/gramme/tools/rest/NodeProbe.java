@@ -14,11 +14,11 @@ import java.util.function.UnaryOperator;
 /**
  * Which process answers at a URL. See {@link ClientRing.Run}.
  *
- * @param run empty if no node has identified itself
+ * @param bootId empty if no node has identified itself
  * @param failure why none has
  * @param isStranger whether a server has answered that is no node, or whose certificate is not trusted
  */
-public record NodeProbe(String run, String cluster, String failure, boolean isStranger) {
+public record NodeProbe(String bootId, String cluster, String failure, boolean isStranger) {
     private static final String PATH = "/v1/ring/node";
     /** A request's own timeout does not cover the body of the response. */
     private static final Duration LIMIT = Duration.ofSeconds(15);
@@ -53,7 +53,7 @@ public record NodeProbe(String run, String cluster, String failure, boolean isSt
 
     private static NodeProbe ask(RestClient client) {
         try {
-            return read(client.send(PATH, RestClient.DEFAULT_PATIENCE, UnaryOperator.identity()));
+            return read(client.send(PATH, RestClient.DEFAULT_TIMEOUT, UnaryOperator.identity()));
         } catch (RestClient.RequestFailedException | UnusableSettingException e) {
             // Keeps the line with the cause, and drops the advice about --url.
             String cause = String.valueOf(e.getMessage()).replaceFirst("(?s).*?\n  \\S+: ([^\n]*).*", "$1");
@@ -71,10 +71,10 @@ public record NodeProbe(String run, String cluster, String failure, boolean isSt
                 new NodeProbe("", "", "the server there does not identify itself, status " + status, !mayBeNode);
         try {
             var node = RestClient.parse(response.body());
-            String run = node.path("run").asText();
-            return run.isEmpty()
+            String bootId = node.path("run").asText();
+            return bootId.isEmpty()
                     ? unidentified
-                    : new NodeProbe(run, node.path("cluster").asText(), "", /* isStranger= */ false);
+                    : new NodeProbe(bootId, node.path("cluster").asText(), "", /* isStranger= */ false);
         } catch (RestClient.RequestFailedException notJson) {
             return unidentified;
         }
@@ -86,11 +86,11 @@ public record NodeProbe(String run, String cluster, String failure, boolean isSt
 
     /** Whether both found the same process, or nodes with the same cluster id, as after a restart. */
     boolean isOfSameCluster(NodeProbe other) {
-        return !run.isEmpty() && (run.equals(other.run) || cluster.equals(other.cluster));
+        return !bootId.isEmpty() && (bootId.equals(other.bootId) || cluster.equals(other.cluster));
     }
 
     /** Says what was found in place of a member. */
     String mismatch() {
-        return run.isEmpty() ? failure : "another node answers there, or one that the cluster has not admitted";
+        return bootId.isEmpty() ? failure : "another node answers there, or one that the cluster has not admitted";
     }
 }

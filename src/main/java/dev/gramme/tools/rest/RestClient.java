@@ -40,7 +40,7 @@ public final class RestClient {
     private static final int SERVER_TIMEOUT_MILLIS = 5_000;
 
     /** How long to wait for a response. A healthy node answers within its own, shorter deadline. */
-    public static final Duration DEFAULT_PATIENCE = Duration.ofMillis(SERVER_TIMEOUT_MILLIS + SLACK_MILLIS);
+    public static final Duration DEFAULT_TIMEOUT = Duration.ofMillis(SERVER_TIMEOUT_MILLIS + SLACK_MILLIS);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     /** Long enough for a node to restart. */
@@ -201,9 +201,9 @@ public final class RestClient {
         List<String> order = nodes().order(startIndex);
         for (int i = 0; i < order.size(); i++) {
             String url = order.get(i);
-            Optional<String> objection = identifiedUrls.objection(url, () -> NodeProbe.of(withoutCredentials(url)));
-            if (objection.isPresent()) {
-                tried.append("\n  ").append(url).append(": ").append(objection.get());
+            Optional<String> rejection = identifiedUrls.rejection(url, () -> NodeProbe.of(withoutCredentials(url)));
+            if (rejection.isPresent()) {
+                tried.append("\n  ").append(url).append(": ").append(rejection.get());
                 continue;
             }
             try {
@@ -312,7 +312,7 @@ public final class RestClient {
             // Jackson's start takes about as long as the first request, so the two run in parallel.
             Thread.ofPlatform().daemon().start(() -> Json.prepareToRead(type));
         }
-        HttpResponse<byte[]> response = send(path, DEFAULT_PATIENCE, request);
+        HttpResponse<byte[]> response = send(path, DEFAULT_TIMEOUT, request);
         if (response.statusCode() / 100 != 2) {
             throw new ErrorStatusException(response);
         }

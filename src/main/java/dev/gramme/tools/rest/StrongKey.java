@@ -76,7 +76,7 @@ public final class StrongKey {
     }
 
     private HttpResponse<byte[]> send(String to, UnaryOperator<HttpRequest.Builder> request) {
-        return nodes.sendIdempotent(to, RestClient.DEFAULT_PATIENCE, retries.get(), request);
+        return nodes.sendIdempotent(to, RestClient.DEFAULT_TIMEOUT, retries.get(), request);
     }
 
     private static HttpRequest.Builder put(HttpRequest.Builder request, String json) {

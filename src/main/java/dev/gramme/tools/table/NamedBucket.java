@@ -35,12 +35,12 @@ public record NamedBucket(String bucket, @Nullable Table table) {
     /**
      * Returns the table of this name, unless there is none or a bucket of this name has values or properties.
      *
-     * @param patience how long to wait for each node
+     * @param timeout how long to wait for each node
      * @param ifBoth runs if such a bucket hides a table
      * @throws RequestFailedException if that can't be found out
      */
-    public static NamedBucket of(String name, RestClient nodes, Duration patience, Runnable ifBoth) {
-        NamedBucket found = lookUp(name, nodes, patience, () -> null);
+    public static NamedBucket of(String name, RestClient nodes, Duration timeout, Runnable ifBoth) {
+        NamedBucket found = lookUp(name, nodes, timeout, () -> null);
         if (found != null) {
             if (!isBucket(name, nodes)) {
                 return found;
@@ -53,7 +53,7 @@ public record NamedBucket(String bucket, @Nullable Table table) {
     /** Whether a name that the user has called a bucket is certainly that of a table instead. */
     public static boolean isOnlyTable(String name, RestClient nodes) {
         try {
-            return of(name, nodes, RestClient.DEFAULT_PATIENCE, () -> {}).table != null;
+            return of(name, nodes, RestClient.DEFAULT_TIMEOUT, () -> {}).table != null;
         } catch (RequestFailedException unknown) {
             return false;
         }
@@ -61,11 +61,11 @@ public record NamedBucket(String bucket, @Nullable Table table) {
 
     /** @param otherwise answers if a node before 0.8, or a proxy, refuses the route */
     private static @Nullable NamedBucket lookUp(
-            String name, RestClient nodes, Duration patience, Supplier<@Nullable NamedBucket> otherwise) {
+            String name, RestClient nodes, Duration timeout, Supplier<@Nullable NamedBucket> otherwise) {
         if (!name.matches("[\\w.-]{3,255}")) {
             return null;
         }
-        HttpResponse<byte[]> answer = nodes.send("/console/table?name=" + name, patience, get -> get);
+        HttpResponse<byte[]> answer = nodes.send("/console/table?name=" + name, timeout, get -> get);
         if (ErrorStatusException.mayPass(answer.statusCode())) {
             throw new ErrorStatusException(answer);
         }
@@ -107,7 +107,7 @@ public record NamedBucket(String bucket, @Nullable Table table) {
 
     /** Finds a table's bucket; null if there is no such table. */
     public static @Nullable NamedBucket ofTable(String table, RestClient nodes) {
-        return lookUp(table, nodes, RestClient.DEFAULT_PATIENCE, () -> inListing(table, nodes));
+        return lookUp(table, nodes, RestClient.DEFAULT_TIMEOUT, () -> inListing(table, nodes));
     }
 
     /** Needs the permission to read all buckets. Each creation of a table makes a bucket with a higher number. */

@@ -17,10 +17,10 @@ class EntryQueueTest {
 
     private static EntryWrite write(int number) {
         EntryValue value = new EntryValue(LARGE, "text/plain", "", Collections.emptySortedMap(), null, null);
-        ImportEntry record =
+        ImportEntry entry =
                 new ImportEntry(number, number, new byte[] {(byte) number}, new byte[0], List.of(value), false);
         EntryWrite.Target target = new EntryWrite.Target("b", "run", OtherValues.KEPT, OtherValues.REPLACED);
-        return new EntryWrite(record, target, true, Instant.now());
+        return new EntryWrite(entry, target, true, Instant.now());
     }
 
     /** The next record would otherwise be read, and so on, until there is no memory left. */

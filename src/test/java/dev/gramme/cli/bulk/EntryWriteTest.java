@@ -26,9 +26,9 @@ class EntryWriteTest {
     private static EntryWrite write(boolean isNewKey, @Nullable Instant expires) {
         EntryValue value =
                 new EntryValue(new byte[] {'v'}, "text/plain", "", Collections.emptySortedMap(), null, expires);
-        ImportEntry record = new ImportEntry(1, 1, new byte[] {'k'}, new byte[0], List.of(value), false);
+        ImportEntry entry = new ImportEntry(1, 1, new byte[] {'k'}, new byte[0], List.of(value), false);
         EntryWrite.Target target = new EntryWrite.Target("b", "run", OtherValues.KEPT, OtherValues.REPLACED);
-        return new EntryWrite(record, target, isNewKey, Instant.now());
+        return new EntryWrite(entry, target, isNewKey, Instant.now());
     }
 
     private static JsonNode operation(EntryWrite write) throws IOException {

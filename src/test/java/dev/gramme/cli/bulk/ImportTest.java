@@ -26,18 +26,18 @@ class ImportTest {
         InputLayout.Options options = new InputLayout.Options(
                 InputFormat.LINES, null, Quotes.AUTO, null, false, null, null, List.of(), false);
         try (Text text = Text.open(Input.of(new Address(file.toString()), new LocationFlags()), null)) {
-            ValidEntries records = new ValidEntries(
+            ValidEntries entries = new ValidEntries(
                     InputLayout.of(text, "words", options).read(text, options, new Omissions()), false, 0);
             OperationBatches batches =
                     new OperationBatches(new ConnectionFlags().newClient(), "", Duration.ofSeconds(1));
             Import run = new Import(
-                    records, batches, ImportTest::fail, Duration.ZERO, 1, new ImportProgress("words", List.of()));
+                    entries, batches, ImportTest::fail, Duration.ZERO, 1, new ImportProgress("words", List.of()));
 
             assertThat(run.run(() -> {})).contains("OutOfMemoryError");
         }
     }
 
-    private static EntryWrite fail(ImportEntry record) {
-        throw new OutOfMemoryError("no room for record " + record.number());
+    private static EntryWrite fail(ImportEntry input) {
+        throw new OutOfMemoryError("no room for record " + input.number());
     }
 }

@@ -46,12 +46,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Stages, publishers and the end of a client, against a node that answers when the test wants. */
 @Timeout(60)
 class AsyncTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ENTRY = "{\"key\":\"k\",\"siblings\":[{\"text\":\"v\"}],\"position\":\"p\"}";
 
     private final FakeNode node = new FakeNode();
     private final CompletableFuture<Reply> late = new CompletableFuture<>();
-    private final Gramme gramme = Gramme.builder(node.url()).timeout(PATIENCE).connect();
+    private final Gramme gramme = Gramme.builder(node.url()).timeout(TIMEOUT).connect();
     private final AsyncBucket<String> bucket = gramme.async().bucket("b", String.class);
 
     AsyncTest() throws IOException {
@@ -67,7 +67,7 @@ class AsyncTest {
     }
 
     private void awaitRequests(int count) {
-        Awaitility.await().atMost(PATIENCE).until(() -> node.asked.size() >= count);
+        Awaitility.await().atMost(TIMEOUT).until(() -> node.asked.size() >= count);
     }
 
     private static <E> AssertSubscriber<E> subscribe(Flow.Publisher<E> publisher, long demand) {
@@ -114,7 +114,7 @@ class AsyncTest {
     void the_listener_can_tell_a_cancelled_call_from_a_failed_one() {
         CompletableFuture<Throwable> reported = new CompletableFuture<>();
         try (Gramme observed = Gramme.builder(node.url())
-                .timeout(PATIENCE)
+                .timeout(TIMEOUT)
                 .listener((operation, name) -> reported::complete)
                 .connect()) {
             observed.async()
@@ -135,7 +135,7 @@ class AsyncTest {
                         Collections.nCopies(new JsonArray(request.body()).size(), "{\"status\":200,\"text\":\"v\"}")
                                 .toString()))
                 .join();
-        Gramme.Builder builder = Gramme.builder(node.url()).timeout(PATIENCE);
+        Gramme.Builder builder = Gramme.builder(node.url()).timeout(TIMEOUT);
         ExecutorService twoThreads =
                 Executors.newFixedThreadPool(2, Thread.ofVirtual().factory());
         if (hasOwnExecutor) {
@@ -152,7 +152,7 @@ class AsyncTest {
             late.complete(Reply.of(200, "v"));
 
             assertThat(CompletableFuture.allOf(nested).handle((all, failure) -> hasOwnExecutor || failure == null))
-                    .succeedsWithin(PATIENCE.dividedBy(2))
+                    .succeedsWithin(TIMEOUT.dividedBy(2))
                     .isEqualTo(true);
         } finally {
             twoThreads.shutdownNow();
@@ -175,7 +175,7 @@ class AsyncTest {
 
         late.complete(null);
 
-        puts.forEach(put -> assertThat(put).succeedsWithin(PATIENCE));
+        puts.forEach(put -> assertThat(put).succeedsWithin(TIMEOUT));
     }
 
     @Test
@@ -194,11 +194,11 @@ class AsyncTest {
         late.complete(Reply.json("{\"keys\":[" + ENTRY + ',' + ENTRY + "],\"next\":\"/v1/kv/b?cursor=1\"}"));
         AssertSubscriber<Bucket.Entry<String>> entries = subscribe(bucket.list(Range.all()), 1);
 
-        entries.awaitItems(1, PATIENCE).request(3).awaitItems(4, PATIENCE);
+        entries.awaitItems(1, TIMEOUT).request(3).awaitItems(4, TIMEOUT);
         gramme.close();
 
         assertThat(node.asked).hasSize(2);
-        entries.request(1).awaitFailure(PATIENCE).assertFailedWith(RequestFailedException.class, "closed");
+        entries.request(1).awaitFailure(TIMEOUT).assertFailedWith(RequestFailedException.class, "closed");
     }
 
     @Test
@@ -206,8 +206,8 @@ class AsyncTest {
         late.complete(Reply.json("{\"keys\":[" + ENTRY + "]}"));
         Flow.Publisher<Bucket.Entry<String>> entries = bucket.list(Range.all());
 
-        subscribe(entries, 1).awaitCompletion(PATIENCE).assertItems(new Bucket.Entry<>("k", "", "v"));
-        subscribe(entries, 0).request(-1).awaitFailure(PATIENCE).assertFailedWith(IllegalArgumentException.class);
+        subscribe(entries, 1).awaitCompletion(TIMEOUT).assertItems(new Bucket.Entry<>("k", "", "v"));
+        subscribe(entries, 0).request(-1).awaitFailure(TIMEOUT).assertFailedWith(IllegalArgumentException.class);
     }
 
     @Test
@@ -217,7 +217,7 @@ class AsyncTest {
                 : late.join());
 
         AssertSubscriber<Feed.Event<String>> events =
-                subscribe(bucket.changes().after("a,b,c,d,e,f,g,h"), 2).awaitItems(1, PATIENCE);
+                subscribe(bucket.changes().after("a,b,c,d,e,f,g,h"), 2).awaitItems(1, TIMEOUT);
         awaitRequests(9);
 
         assertThat(events.getLastItem().position()).isEqualTo("a,b,c,d,e,f,g,p");
@@ -233,7 +233,7 @@ class AsyncTest {
             AssertSubscriber<?> events =
                     subscribe(client.async().bucket("b", String.class).changes().after("p"), 1);
             try (Socket poll = server.accept()) {
-                poll.setSoTimeout((int) PATIENCE.toMillis());
+                poll.setSoTimeout((int) TIMEOUT.toMillis());
                 assertThat(poll.getInputStream().read()).isEqualTo('G');
 
                 events.cancel();
@@ -256,8 +256,8 @@ class AsyncTest {
         Thread closing = Thread.startVirtualThread(gramme::close);
 
         assertThat(blocked.join()).isZero();
-        waiting.awaitCompletion(PATIENCE);
-        withoutDemand.awaitCompletion(PATIENCE);
+        waiting.awaitCompletion(TIMEOUT);
+        withoutDemand.awaitCompletion(TIMEOUT);
         assertThatThrownBy(() -> bucket.blocking().put("k", "v"))
                 .isInstanceOf(RequestFailedException.class)
                 .hasMessageContaining("the client is closed");

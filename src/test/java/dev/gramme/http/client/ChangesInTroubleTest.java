@@ -58,7 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(120)
 class ChangesInTroubleTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String SECRET = "the-secret-of-a-reader-0123456789-0123456789";
 
     @TempDir
@@ -80,7 +80,7 @@ class ChangesInTroubleTest {
     private static void put(InProcessNode node, String key) {
         Content value = Content.value(Bytes.utf8("v"), "text/plain").withIdempotencyKey(Bytes.utf8(key));
         PutCommand put = new PutCommand(Key.of("b", key), CausalContext.EMPTY, 0, value, RequestOptions.DEFAULT);
-        assertThat(node.coordinator().put(put).await().atMost(PATIENCE)).isInstanceOf(PutOutcome.Written.class);
+        assertThat(node.coordinator().put(put).await().atMost(TIMEOUT)).isInstanceOf(PutOutcome.Written.class);
     }
 
     @Test
@@ -91,7 +91,7 @@ class ChangesInTroubleTest {
             beginStream(server.node());
             // In a new JVM, the first page may take longer than a stopping node waits.
             put(server.node(), "first");
-            Awaitility.await().atMost(PATIENCE).until(() -> outbox.value() == 0);
+            Awaitility.await().atMost(TIMEOUT).until(() -> outbox.value() == 0);
             put(server.node(), "last");
         }
 
@@ -101,7 +101,7 @@ class ChangesInTroubleTest {
     private static void beginStream(InProcessNode node) {
         BucketProperties bucket = BucketProperties.builder("b").quorums(1, 1).stream(new ChangeStream(false, 1, 0))
                 .build();
-        node.buckets().set(bucket, BucketProperty.timed()).await().atMost(PATIENCE);
+        node.buckets().set(bucket, BucketProperty.timed()).await().atMost(TIMEOUT);
     }
 
     @Test
@@ -118,7 +118,7 @@ class ChangesInTroubleTest {
 
             put(first, "alone");
 
-            Awaitility.await().atMost(PATIENCE).until(() -> first.changesLagMillis() > 900);
+            Awaitility.await().atMost(TIMEOUT).until(() -> first.changesLagMillis() > 900);
             assertThat(meters.get("gramme.changes.lag.seconds").gauge().value()).isBetween(0.9, 120.0);
         }
     }
@@ -164,10 +164,10 @@ class ChangesInTroubleTest {
                         .accessKeys()
                         .change(change)
                         .await()
-                        .atMost(PATIENCE)
+                        .atMost(TIMEOUT)
                         .refusal())
                 .isEmpty();
-        server.node().accessKeys().compare(true).await().atMost(PATIENCE);
+        server.node().accessKeys().compare(true).await().atMost(TIMEOUT);
     }
 
     /** The buffers of a connection hold a few MiB, so they are full long before the last value. */
@@ -205,7 +205,7 @@ class ChangesInTroubleTest {
     /** Asks for server-sent events, and takes only the status. The connection ends with the response. */
     private static Socket subscribe(RestServer server) throws IOException {
         Socket socket = new Socket("127.0.0.1", URI.create(server.url()).getPort());
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         String request = "GET /v1/changes/b?after=now HTTP/1.1\r\nHost: node\r\nConnection: close\r\n"
                 + "Accept: text/event-stream\r\nAuthorization: Bearer " + SECRET + "\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));

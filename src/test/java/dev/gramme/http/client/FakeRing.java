@@ -21,7 +21,7 @@ import org.awaitility.Awaitility;
 
 /** Three {@link FakeNode}s that describe a ring. Partition P belongs to node P and the next one. */
 final class FakeRing implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(1);
+    static final Duration TIMEOUT = Duration.ofMinutes(1);
     static final Reply WRITTEN = Reply.json("[{\"status\":204}]");
 
     /** A batch as one of the nodes has received it. */
@@ -102,13 +102,13 @@ final class FakeRing implements AutoCloseable {
 
     /** Returns a builder that knows only the first node. */
     Gramme.Builder client() {
-        return Gramme.builder(nodes.getFirst().url()).timeout(PATIENCE);
+        return Gramme.builder(nodes.getFirst().url()).timeout(TIMEOUT);
     }
 
     /** Reads until exactly these nodes answer. */
     static void awaitReadsFrom(Gramme gramme, String... numbers) {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(10))
                 .untilAsserted(() -> assertThat(IntStream.range(0, 6)
                                 .mapToObj(i -> gramme.bucket("b", String.class)

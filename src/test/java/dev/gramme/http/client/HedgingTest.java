@@ -238,7 +238,7 @@ class HedgingTest {
         long calledNanos = System.nanoTime();
         gramme.async().bucket("b", String.class).get(KEY);
         Awaitility.await()
-                .atMost(FakeRing.PATIENCE)
+                .atMost(FakeRing.TIMEOUT)
                 .during(Duration.ofSeconds(1))
                 .until(() -> hedgeNanos.size() >= 2);
         return hedgeNanos.stream()
@@ -282,7 +282,7 @@ class HedgingTest {
         try (Gramme gramme = connect()) {
             IntStream.range(0, calls)
                     .forEach(i -> gramme.async().bucket("b", String.class).put("k" + i, "v"));
-            Awaitility.await().atMost(FakeRing.PATIENCE).until(() -> hedges.get() >= 50);
+            Awaitility.await().atMost(FakeRing.TIMEOUT).until(() -> hedges.get() >= 50);
             frozen.completeOnTimeout(FakeRing.WRITTEN, 500, TimeUnit.MILLISECONDS);
         }
 

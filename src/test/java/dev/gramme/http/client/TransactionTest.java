@@ -61,7 +61,7 @@ class TransactionTest {
     @BeforeAll
     static void start(@TempDir Path directory) {
         server = new RestServer(directory);
-        gramme = Gramme.builder(server.url()).timeout(FakeRing.PATIENCE).connect();
+        gramme = Gramme.builder(server.url()).timeout(FakeRing.TIMEOUT).connect();
         for (String bucket : List.of("bank", "entries")) {
             String properties = "{\"consistency\":\"strong\",\"records\":" + bucket.equals("entries") + "}";
             HttpResponse<String> set = send(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.http.ScriptedNode;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.runtime.beans.LocalNode.NodeState;
 import io.smallrye.mutiny.Uni;
@@ -79,7 +79,7 @@ class ReadyCheckTest {
 
     @Test
     void a_new_cluster_is_ready_when_all_other_members_are_complete() {
-        node.beginFirstRun();
+        node.beginFirstBoot();
         assertThat(isReady()).as("no other member has reported").isFalse();
         reportIncomplete(0, "n2", "n3");
         assertThat(isReady()).as("n4 has not reported").isFalse();
@@ -91,7 +91,7 @@ class ReadyCheckTest {
 
     @Test
     void the_last_incomplete_member_of_a_new_cluster_waits_for_itself() {
-        node.beginFirstRun();
+        node.beginFirstBoot();
         node.partitionsIncomplete(12);
         reportIncomplete(0, "n2", "n3");
         reportIncomplete(5, "n4");
@@ -104,7 +104,7 @@ class ReadyCheckTest {
 
     @Test
     void empty_nodes_wait_for_a_member_that_may_have_the_data_and_say_what_to_do() {
-        node.beginFirstRun();
+        node.beginFirstBoot();
         node.partitionsIncomplete(12);
         reportIncomplete(12, "n2", "n3");
         node.liveness("n4", Liveness.DOWN);
@@ -117,7 +117,7 @@ class ReadyCheckTest {
 
     @Test
     void a_node_that_has_lost_its_disk_is_ready_only_when_it_is_rebuilt() {
-        node.beginFirstRun();
+        node.beginFirstBoot();
         node.partitionsIncomplete(12);
         reportIncomplete(0, "n2", "n3", "n4");
         node.uptimeNanos(100 * ReadyCheck.MAX_WAIT_NANOS);
@@ -177,11 +177,11 @@ class ReadyCheckTest {
     @Test
     void pods_that_the_size_leaves_out_keep_only_a_starting_node_unready() {
         node.uptimeNanos(ReadyCheck.MAX_WAIT_NANOS);
-        node.readyObstacle(Objection.of("scale up"));
+        node.readyObstacle(Rejection.of("scale up"));
         assertThat(isReady()).isFalse();
         node.readyObstacle(Optional.empty());
         assertThat(isReady()).isTrue();
-        node.readyObstacle(Objection.of("scale up"));
+        node.readyObstacle(Rejection.of("scale up"));
         assertThat(isReady()).isTrue();
     }
 }

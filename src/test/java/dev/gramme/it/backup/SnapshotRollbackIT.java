@@ -9,7 +9,7 @@ import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.monitoring.Drill;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.directory.AtomicFile;
 import java.io.IOException;
@@ -32,7 +32,7 @@ class SnapshotRollbackIT {
             IntStream.range(0, 10).mapToObj(i -> "/v1/kv/names/k" + i).toList();
     private static final String HEALTH = "/q/health/group/cluster";
     private static final String METRIC = "gramme_disk_rolled_back";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     @TempDir
     private Path directory;
@@ -60,13 +60,13 @@ class SnapshotRollbackIT {
             restored.start();
             witness.start();
 
-            Awaitility.await().atMost(PATIENCE).ignoreExceptions().until(() -> restored.metric(METRIC) == 1);
+            Awaitility.await().atMost(TIMEOUT).ignoreExceptions().until(() -> restored.metric(METRIC) == 1);
             assertThat(NAMES)
                     .allMatch(name ->
                             claim(restored, name + "?timeout=300", "Eve").statusCode() >= 503);
             restored.awaitAnswer("/q/health/ready", 503);
             Awaitility.await()
-                    .atMost(PATIENCE)
+                    .atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(restored.get(HEALTH).body())
                             .contains("the disk of n2 was rolled back", "start any that are down"));
 
@@ -88,7 +88,7 @@ class SnapshotRollbackIT {
         Retries.untilAnswered(
                 () -> cluster.node(1).put("/v1/buckets/names", "{" + strong + "}", "Content-Type", "application/json"));
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> cluster.nodes().stream()
                         .allMatch(node -> node.get("/v1/buckets/names").body().contains(strong)));
     }
@@ -106,13 +106,13 @@ class SnapshotRollbackIT {
 
     private static void awaitLaterMark(TestNode witness, TestNode node, Path snapshot) {
         Awaitility.await()
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() ->
                         !marksIn(snapshot).accountsFor(marksIn(witness.data()).of(new NodeId(node.id()))));
     }
 
-    private static SavedMarks marksIn(Path data) throws IOException {
-        return SavedMarks.decode(Objects.requireNonNull(AtomicFile.read(data.resolve("marks"))));
+    private static SavedDiskEpochs marksIn(Path data) throws IOException {
+        return SavedDiskEpochs.decode(Objects.requireNonNull(AtomicFile.read(data.resolve("marks"))));
     }
 
     private static HttpResponse<String> claim(TestNode node, String name, String user) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  */
 record Host(String name, List<String> command, String prologue) {
     /** Only a broken step takes this long. */
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     static final Host HERE = new Host("here", List.of("env"));
 
@@ -61,7 +61,7 @@ record Host(String name, List<String> command, String prologue) {
                   sleep 0.5
                 done
                 echo "$said"
-                """.formatted(condition, condition, PATIENCE.toSeconds() - 10));
+                """.formatted(condition, condition, TIMEOUT.toSeconds() - 10));
     }
 
     Running start(String script) {
@@ -106,7 +106,7 @@ record Host(String name, List<String> command, String prologue) {
         /** Waits for the script to succeed. */
         String output() {
             try {
-                if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
+                if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
                     throw new AssertionError(what + (process.isAlive() ? "\nhangs:\n" : "\nfailed:\n") + outputSoFar());
                 }
                 return outputSoFar();

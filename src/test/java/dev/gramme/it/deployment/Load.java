@@ -78,7 +78,7 @@ final class Load implements AutoCloseable {
     void awaitWrites() {
         int wanted = acknowledged().size() + 6;
         Awaitility.await("writes to " + bucket)
-                .atMost(Host.PATIENCE)
+                .atMost(Host.TIMEOUT)
                 .failFast(() -> assertThat(running.process().isAlive())
                         .as(running.outputSoFar())
                         .isTrue())

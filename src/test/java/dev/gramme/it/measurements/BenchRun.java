@@ -49,8 +49,8 @@ final class BenchRun implements AutoCloseable {
     }
 
     /** Waits until the keys are written and the first requests are logged. */
-    void awaitMeasured(Duration patience) {
-        Awaitility.await("bench logs its first requests").atMost(patience).until(() -> {
+    void awaitMeasured(Duration timeout) {
+        Awaitility.await("bench logs its first requests").atMost(timeout).until(() -> {
             assertThat(process.isAlive()).as(Files.readString(output)).isTrue();
             return Files.exists(log) && Files.readString(log).contains("Tag=");
         });
@@ -78,8 +78,8 @@ final class BenchRun implements AutoCloseable {
     }
 
     /** Waits until bench has ended by itself. */
-    void awaitEnd(Duration patience) throws InterruptedException {
-        assertThat(process.waitFor(patience.toSeconds(), TimeUnit.SECONDS))
+    void awaitEnd(Duration timeout) throws InterruptedException {
+        assertThat(process.waitFor(timeout.toSeconds(), TimeUnit.SECONDS))
                 .as("bench has ended")
                 .isTrue();
     }

@@ -31,7 +31,7 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 final class Checkups implements AutoCloseable {
     private static final Duration HALF_A_MINUTE = Duration.ofSeconds(30);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration GAP = Duration.ofSeconds(3);
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
@@ -76,7 +76,7 @@ final class Checkups implements AutoCloseable {
     }
 
     private Duration limit() {
-        return isStrict ? HALF_A_MINUTE : PATIENCE;
+        return isStrict ? HALF_A_MINUTE : TIMEOUT;
     }
 
     private void watch() {
@@ -143,7 +143,7 @@ final class Checkups implements AutoCloseable {
                 expect(
                         "did not fall silent",
                         nodes.getLast(),
-                        Awaitility.await().during(SILENCE).atMost(PATIENCE),
+                        Awaitility.await().during(SILENCE).atMost(TIMEOUT),
                         findings -> findings.stream().noneMatch(Checkups::isAlarm));
             }
             fault.run(nodes.getFirst(), nodes.getLast());

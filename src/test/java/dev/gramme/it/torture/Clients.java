@@ -34,11 +34,11 @@ final class Clients {
 
     private static final int MAX_ATTEMPTS = 5;
     private static final long PAUSE_MILLIS = 50;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final RetryingClient IMPATIENT =
             RetryingClient.upTo(MAX_ATTEMPTS, ANSWER_TIMEOUT).withBackoff(failures -> failures * PAUSE_MILLIS);
     private static final RetryingClient INSISTENT =
-            RetryingClient.within(PATIENCE, ANSWER_TIMEOUT).withBackoff(failures -> Retries.pauseMillis(failures + 4));
+            RetryingClient.within(TIMEOUT, ANSWER_TIMEOUT).withBackoff(failures -> Retries.pauseMillis(failures + 4));
 
     private final TestCluster cluster;
     private final Circumstances circumstances;
@@ -69,7 +69,7 @@ final class Clients {
     /** Waits until the answers of all nodes contain the text. */
     void awaitEverywhere(String path, String text) {
         Awaitility.await("all nodes show " + text + " at " + path)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(cluster.nodes())
                         .allMatch(node -> node.get(path).body().contains(text)));
     }

@@ -23,7 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class StreamWorkload implements Workload {
     private static final int KEYS = 12;
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final Clients clients;
     private final String kind;
@@ -105,7 +105,7 @@ final class StreamWorkload implements Workload {
 
     @Override
     public void finish() {
-        long deadlineNanos = clients.nowNanos() + PATIENCE.toNanos();
+        long deadlineNanos = clients.nowNanos() + TIMEOUT.toNanos();
         List<String> differences;
         do {
             apply(clients.insist(changes(), HttpRequest.Builder::GET));

@@ -17,7 +17,7 @@ import org.awaitility.Awaitility;
  * the key {@code id}, a set {@code tags} with the names of the writes that made it, and a number {@code amount}.
  */
 record TableRequests(Clients clients, String table, boolean isAlwaysWritable) {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     void createTable() {
         JsonObject create = new JsonObject("""
@@ -52,7 +52,7 @@ record TableRequests(Clients clients, String table, boolean isAlwaysWritable) {
         return Awaitility.await(operation + " " + request)
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
-                .atMost(PATIENCE)
+                .atMost(TIMEOUT)
                 .until(() -> send(operation, request).getLast(), isWanted);
     }
 

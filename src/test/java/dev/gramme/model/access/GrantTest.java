@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import java.util.Collections;
 import java.util.List;
@@ -52,12 +52,12 @@ class GrantTest {
     void a_prefix_that_could_be_misread_is_refused() {
         List<Permission> read = List.of(Permission.READ);
         for (String typed : List.of("carts/alice-", "carts/*", "carts/a*b*", "carts/100%*", "/alice-*", "a b/c*")) {
-            assertObjection("such as carts/alice-*", new Grant("a", read, List.of(Scope.escaped(typed))));
+            assertRejection("such as carts/alice-*", new Grant("a", read, List.of(Scope.escaped(typed))));
         }
-        assertObjection("such as carts/alice-*", new Grant("a", read, List.of("b/" + "x".repeat(9_000) + "*")));
-        assertObjection("admin is for whole buckets", new Grant("a", List.of(Permission.ADMIN), List.of("carts/a*")));
+        assertRejection("such as carts/alice-*", new Grant("a", read, List.of("b/" + "x".repeat(9_000) + "*")));
+        assertRejection("admin is for whole buckets", new Grant("a", List.of(Permission.ADMIN), List.of("carts/a*")));
         for (String typed : List.of("carts/alice-*", "carts/a/b c+Zoë%00*", "*/x*", "team-*/x*", "carts", "*")) {
-            assertEquals(Optional.empty(), new Grant("a", read, List.of(Scope.escaped(typed))).objection());
+            assertEquals(Optional.empty(), new Grant("a", read, List.of(Scope.escaped(typed))).rejection());
         }
         assertEquals("carts/a/b%20c%2BZo%C3%AB%00*", Scope.escaped("carts/a/b c+Zoë%00*"));
     }
@@ -65,17 +65,17 @@ class GrantTest {
     @Test
     void an_impossible_grant_is_refused_with_the_reason() {
         List<Permission> read = List.of(Permission.READ);
-        assertEquals(Optional.empty(), Grant.everything("first").objection());
-        assertObjection("a key's name", new Grant("a b", read, List.of("b")));
-        assertObjection(
+        assertEquals(Optional.empty(), Grant.everything("first").rejection());
+        assertRejection("a key's name", new Grant("a b", read, List.of("b")));
+        assertRejection(
                 "at least one permission: read, write, admin, metrics", new Grant("a", List.of(), List.of("b")));
-        assertObjection("1 to 8 buckets", new Grant("a", read, List.of()));
-        assertObjection("1 to 8 buckets", new Grant("a", read, Collections.nCopies(9, "b")));
-        assertObjection("'a*b' is neither", new Grant("a", read, List.of("a*b")));
-        assertObjection("'' is neither", new Grant("a", read, List.of("")));
+        assertRejection("1 to 8 buckets", new Grant("a", read, List.of()));
+        assertRejection("1 to 8 buckets", new Grant("a", read, Collections.nCopies(9, "b")));
+        assertRejection("'a*b' is neither", new Grant("a", read, List.of("a*b")));
+        assertRejection("'' is neither", new Grant("a", read, List.of("")));
     }
 
-    private static void assertObjection(String part, Grant grant) {
-        assertTrue(Objection.toText(grant.objection()).contains(part), Objection.toText(grant.objection()));
+    private static void assertRejection(String part, Grant grant) {
+        assertTrue(Rejection.toText(grant.rejection()).contains(part), Rejection.toText(grant.rejection()));
     }
 }

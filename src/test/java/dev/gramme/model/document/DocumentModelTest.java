@@ -44,7 +44,7 @@ class DocumentModelTest {
             this(new HashSet<>(), new HashSet<>());
         }
 
-        Model copy() {
+        Model duplicate() {
             return new Model(new HashSet<>(attempts), new HashSet<>(removed));
         }
 
@@ -203,7 +203,7 @@ class DocumentModelTest {
                     log("client reads at " + at);
                     seen = replicas.get(at).context();
                     readAt = at;
-                    read = models.get(at).copy();
+                    read = models.get(at).duplicate();
                     shown = Shown.of(replicas.get(at));
                 }
                 case 4 -> {
@@ -284,14 +284,14 @@ class DocumentModelTest {
             }
             switch (kind) {
                 case 0 -> model.attempts.add(new Attempt(new Written(change, Written.Kind.ADD, element, 0), at));
-                case 1 -> model.discard(Written.Kind.ADD, element, model.copy());
-                case 2 -> model.removeNumber(model.copy());
+                case 1 -> model.discard(Written.Kind.ADD, element, model.duplicate());
+                case 2 -> model.removeNumber(model.duplicate());
                 case 3 -> {
-                    model.removeNumber(model.copy());
+                    model.removeNumber(model.duplicate());
                     model.attempts.add(new Attempt(new Written(change, Written.Kind.SET, "", number), at));
                 }
                 case 4 -> model.attempts.add(new Attempt(new Written(change, Written.Kind.INCREMENT, "", number), at));
-                case 5 -> model.discard(Written.Kind.APPEND, String.valueOf(number % 3), model.copy());
+                case 5 -> model.discard(Written.Kind.APPEND, String.valueOf(number % 3), model.duplicate());
                 default -> {
                     List<Integer> appended = appended(number);
                     for (int i = 0; i < appended.size(); i++) {

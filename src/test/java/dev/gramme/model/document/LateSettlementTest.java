@@ -156,7 +156,7 @@ class LateSettlementTest {
         source.patch(json("{'set':{'/z':0}}"));
         if (isForgotten) {
             forgetAt(source);
-            assertThatThrownBy(() -> source.copy().delete(seen)).hasMessage(Document.OUTDATED);
+            assertThatThrownBy(() -> source.duplicate().delete(seen)).hasMessage(Document.OUTDATED);
         }
         Predicate<Dot> isExcused =
                 DocumentLog.incrementsOfForgottenSums(source.state.siblings().getFirst(), seen);

@@ -84,21 +84,21 @@ class ShortHistoriesTest {
             this.sides = sides;
         }
 
-        History copy() {
-            History copy = new History(sides[0].copy(), sides[1].copy());
-            copy.known = known.clone();
-            copy.received = received.clone();
-            copy.credits = credits;
-            copy.items = items;
-            copy.removed = removed;
-            copy.name = name;
-            copy.forgetfulSides = forgetfulSides;
-            copy.hasUninformedWrite = hasUninformedWrite;
-            copy.retriedSides = retriedSides;
-            copy.client = client;
-            copy.latest = latest;
-            copy.text = text;
-            return copy;
+        History duplicate() {
+            History duplicate = new History(sides[0].duplicate(), sides[1].duplicate());
+            duplicate.known = known.clone();
+            duplicate.received = received.clone();
+            duplicate.credits = credits;
+            duplicate.items = items;
+            duplicate.removed = removed;
+            duplicate.name = name;
+            duplicate.forgetfulSides = forgetfulSides;
+            duplicate.hasUninformedWrite = hasUninformedWrite;
+            duplicate.retriedSides = retriedSides;
+            duplicate.client = client;
+            duplicate.latest = latest;
+            duplicate.text = text;
+            return duplicate;
         }
 
         /** Returns false if the step is impossible, or adds nothing to the other histories. */
@@ -192,7 +192,7 @@ class ShortHistoriesTest {
         /** Returns null if the merged cart is right. */
         @Nullable
         String fault() {
-            TestReplica healed = sides[0].copy();
+            TestReplica healed = sides[0].duplicate();
             healed.receive(sides[1]);
             JsonObject cart = new JsonObject(healed.read());
             int credit = numbersIn(credits & ~removed)
@@ -239,7 +239,7 @@ class ShortHistoriesTest {
         for (Step step : Step.values()) {
             // The sides are symmetric, apart from the order of their actors, which the two tests vary.
             for (int at = 0; at < (number == 0 ? 1 : 2); at++) {
-                History longer = history.copy();
+                History longer = history.duplicate();
                 if (!longer.take(step, at, number)) {
                     continue;
                 }

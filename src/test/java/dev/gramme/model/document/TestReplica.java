@@ -35,13 +35,13 @@ final class TestReplica {
         this.time = time;
     }
 
-    TestReplica copy() {
-        TestReplica copy = new TestReplica(actor, time);
-        copy.counter = counter;
-        copy.counterStep = counterStep;
-        copy.state = state;
-        copy.window = window;
-        return copy;
+    TestReplica duplicate() {
+        TestReplica duplicate = new TestReplica(actor, time);
+        duplicate.counter = counter;
+        duplicate.counterStep = counterStep;
+        duplicate.state = state;
+        duplicate.window = window;
+        return duplicate;
     }
 
     /** Reads the document as JSON; "absent" if there is none. */
@@ -99,7 +99,7 @@ final class TestReplica {
                 .content();
         answeredContext = before.writerContext(seen, dot);
         CausalContext replaced = before.replacedBy(asked, seen, time.wallMillis);
-        state = state.rememberingResent(before.mergedCopies()).put(replaced, new Version(dot, now, content));
+        state = state.rememberingResent(before.mergedDuplicates()).put(replaced, new Version(dot, now, content));
     }
 
     /** Carries out a change that another replica may have got before. */

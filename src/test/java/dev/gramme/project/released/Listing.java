@@ -30,7 +30,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.hints.Hints;
@@ -79,8 +79,8 @@ public final class Listing {
         ring(lines, Objects.requireNonNull(storage.loadTopology()));
         buckets(lines, buckets(storage));
         accessKeys(lines, storage.loadAccessKeys(() -> {}));
-        if (storage.loadMarks() instanceof byte[] marks) {
-            SavedMarks.decode(marks).formats().forEach((id, format) -> lines.add("format of " + id + ": " + format));
+        if (storage.loadEpochs() instanceof byte[] marks) {
+            SavedDiskEpochs.decode(marks).formats().forEach((id, format) -> lines.add("format of " + id + ": " + format));
         }
         for (int partition = 0; partition < Release.PARTITIONS; partition++) {
             lines.add("partition " + partition + " collected=" + storage.store().purgedFence(partition) + " promised="
@@ -245,8 +245,8 @@ public final class Listing {
             if (!register.changes().isEmpty()) {
                 line.append(" | changes=" + text(register.changes()));
             }
-            if (register.hasPlainPast()) {
-                line.append(" | plain past=" + context(register.plainPast()));
+            if (register.hasPreConsensusHistory()) {
+                line.append(" | plain past=" + context(register.preConsensusHistory()));
             }
         }
         if (state.values().stream().anyMatch(value -> value.content().isOfDocument())) {

@@ -16,7 +16,7 @@ import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LoggedDelta;
 import dev.gramme.storage.partition.StateStore;
@@ -103,7 +103,7 @@ class ReleasedDirectoryTest {
         try (NodeStorage storage = Listing.open(release.unpack("closed", directory), "n1")) {
             storage.openFiles();
             assertThat(storage.fileStatus().oldFiles()).isZero();
-            assertThat(storage.fileStatus().runs()).isGreaterThan(Release.PARTITIONS);
+            assertThat(storage.fileStatus().sstables()).isGreaterThan(Release.PARTITIONS);
         }
     }
 
@@ -201,7 +201,7 @@ class ReleasedDirectoryTest {
                             data.logDirectory(),
                             data.identity().logSalt(),
                             Release.PARTITIONS,
-                            LogEndMark.read(root),
+                            LogEndMarker.read(root),
                             collector)
                     .recover(/* firstSegment= */ 0);
         }

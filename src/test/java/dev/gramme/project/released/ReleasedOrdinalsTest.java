@@ -27,18 +27,18 @@ class ReleasedOrdinalsTest {
         "protocol.backup.restore.StateKind$Holds, NO_VALUE VALUE STRONG_VALUE INTERNAL",
         "protocol.codec.Lane, MEMBERS SMALL MEDIUM LARGE TRANSFERS",
         "protocol.deletion.BackgroundDelete$State, RUNNING DONE CANCELLED",
-        "protocol.message.MemberDescriptor$Standing, SERVING IDLE LEAVING_FOR_RESTART",
+        "protocol.message.MemberDescriptor$ServingState, SERVING IDLE LEAVING_FOR_RESTART",
         "protocol.message.Message$EvictionAnswer$Consent, GIVEN OTHER_RING NO_SETTING TOO_EARLY INCOMPLETE NOT_EMPTY",
         "protocol.message.PodStatus$Stage, RUNNING LEAVING WAITING STOPPING",
-        "protocol.message.Provenance$Fact, PREDATES_IDS MEMBER LONE_FOUNDER BACKED LISTS_RECEIVER KNEW_RECEIVER",
+        "protocol.message.IdentityReport$Fact, PREDATES_IDS MEMBER LONE_FOUNDER BACKED LISTS_RECEIVER KNEW_RECEIVER",
         "protocol.message.PurgeReply$Knowledge, CARRIED_OUT PROMISED MISSED NONE",
         "protocol.message.ReplicaStatus, OK OVERLOADED STORAGE_FULL STORAGE_BROKEN NOT_OWNER INCOMPLETE OUTDATED "
                 + "NOT_COLLECTING DAMAGED",
         "protocol.message.StagedChange$Kind, NONE JOIN LEAVE REPLACE REMOVE WEIGHT ZONE REPLICAS EVICT",
         "protocol.strong.RecentRequests$Result, DONE CONDITION_FAILED CHANGE_REFUSED",
-        "protocol.transaction.TransactionRecord$State, OPEN DECIDED ENDED",
-        "storage.run.RunEntry$Kind, REMOVAL PLAIN SPLIT OLD",
-        "storage.run.Section, STATES RECORDS NAMES PURGE_TIMES ITEM_TIMES BUCKETS LEAVES"
+        "protocol.transaction.TransactionStatus$State, OPEN DECIDED ENDED",
+        "storage.sstable.SstableEntry$Kind, REMOVAL PLAIN SPLIT OLD",
+        "storage.sstable.Section, STATES RECORDS NAMES PURGE_TIMES ITEM_TIMES BUCKETS LEAVES"
     })
     void released_constants_keep_their_positions(String type, String constants) throws ClassNotFoundException {
         assertThat(Class.forName("dev.gramme." + type).getEnumConstants())

@@ -16,7 +16,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.bulk.BulkCopies;
+import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.AllComplete;
@@ -37,7 +37,7 @@ import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.testing.generators.StatePages;
 import dev.gramme.testing.generators.TestBudget;
@@ -105,7 +105,7 @@ public final class TwoOwners {
                     this,
                     toBuild,
                     new AllComplete(),
-                    new BulkCopies(id, new WithoutFiles(), 1, requests, () -> {}, partition -> {}),
+                    new FileTransfers(id, new WithoutFiles(), 1, requests, () -> {}, partition -> {}),
                     requests,
                     exchangeGate);
             this.serving = new ExchangeResponder(id, this, this, exchangeInitiator, toBuild, answerGate);
@@ -398,10 +398,10 @@ public final class TwoOwners {
         return sent.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
-    private static final class WithoutFiles implements BulkCopies.Receiver {
+    private static final class WithoutFiles implements FileTransfers.Receiver {
         @Override
-        public BulkStore bulk() {
-            return BulkStore.NONE;
+        public FileTransferStore bulk() {
+            return FileTransferStore.NONE;
         }
 
         @Override
@@ -410,7 +410,7 @@ public final class TwoOwners {
         }
 
         @Override
-        public BulkStore.Filter plainStates(long wallMillis) {
+        public FileTransferStore.Filter plainStates(long wallMillis) {
             return (key, state) -> false;
         }
     }

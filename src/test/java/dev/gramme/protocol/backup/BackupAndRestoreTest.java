@@ -227,8 +227,8 @@ class BackupAndRestoreTest {
         cluster.disks.get(joining).losses.markIncomplete(0);
         cluster.setTopology(joining, Topologies.of(1, cluster.ring, join, Phase.PREPARED, false, new BitSet()));
         assertEquals(
-                CopyState.RECEIVING,
-                cluster.backUp(joining, 0, BackupSection.STATES, null).copy());
+                ReplicaCondition.RECEIVING,
+                cluster.backUp(joining, 0, BackupSection.STATES, null).condition());
         cluster.setTopology(joining, Topologies.of(2, cluster.ring, join, Phase.READY, false, new BitSet()));
         assertEquals(
                 ReplicaStatus.INCOMPLETE,
@@ -240,8 +240,8 @@ class BackupAndRestoreTest {
         NodeId owner = five.ring.owners(0).getFirst();
         ClusterView view = five.view();
         assertEquals(
-                CopyState.INTACT,
-                five.backUp(owner, 0, BackupSection.ROOT, null).copy());
+                ReplicaCondition.INTACT,
+                five.backUp(owner, 0, BackupSection.ROOT, null).condition());
         five.setView(
                 owner,
                 new ClusterView(
@@ -255,8 +255,8 @@ class BackupAndRestoreTest {
                         /* isDiskChecked= */ false,
                         true));
         assertEquals(
-                CopyState.UNCHECKED,
-                five.backUp(owner, 0, BackupSection.ROOT, null).copy());
+                ReplicaCondition.UNCHECKED,
+                five.backUp(owner, 0, BackupSection.ROOT, null).condition());
     }
 
     @Test

@@ -39,31 +39,31 @@ class AbsentMembersTest {
 
     @Test
     void the_absent_members_must_be_fewer_than_w() {
-        assertThat(absent(1, 3).objectionToStrong(PLAIN)).isEmpty();
-        assertThat(absent(1, 2).objectionToStrong(PLAIN)).isEmpty();
-        assertThat(absent(2, 5).objectionToStrong(PLAIN)).isPresent();
-        assertThat(absent(1, 1).objectionToStrong(PLAIN)).isPresent();
+        assertThat(absent(1, 3).rejectionOfStrong(PLAIN)).isEmpty();
+        assertThat(absent(1, 2).rejectionOfStrong(PLAIN)).isEmpty();
+        assertThat(absent(2, 5).rejectionOfStrong(PLAIN)).isPresent();
+        assertThat(absent(1, 1).rejectionOfStrong(PLAIN)).isPresent();
         assertThat(absent(1, 3)
-                        .objectionToStream(
+                        .rejectionOfStream(
                                 PLAIN.toBuilder().quorums(1, 1).time(1).build()))
                 .isPresent();
     }
 
     @Test
     void a_strong_bucket_begins_a_stream_without_a_minority_of_owners_once_their_leases_have_ended() {
-        assertThat(absent(2, 5).objectionToStream(STRONG)).isEmpty();
-        assertThat(absent(2, 3).objectionToStream(STRONG)).isPresent();
+        assertThat(absent(2, 5).rejectionOfStream(STRONG)).isEmpty();
+        assertThat(absent(2, 3).rejectionOfStream(STRONG)).isPresent();
         assertThat(absent(1, 3).leaseMillis(STRONG)).isPositive();
         assertThat(absent(0, 3).leaseMillis(STRONG)).isZero();
     }
 
     @Test
     void with_an_older_member_strong_buckets_and_their_streams_need_everybody() {
-        olderFormats.put(new NodeId("n2"), Formats.STRAY_WRITES - 1);
+        olderFormats.put(new NodeId("n2"), Formats.UNORDERED_WRITES - 1);
 
-        assertThat(absent(1, 3).objectionToStrong(PLAIN)).isPresent();
-        assertThat(absent(1, 3).objectionToStream(STRONG)).isPresent();
-        assertThat(absent(1, 3).objectionToStream(PLAIN)).isEmpty();
-        assertThat(absent(0, 3).objectionToStrong(PLAIN)).isEmpty();
+        assertThat(absent(1, 3).rejectionOfStrong(PLAIN)).isPresent();
+        assertThat(absent(1, 3).rejectionOfStream(STRONG)).isPresent();
+        assertThat(absent(1, 3).rejectionOfStream(PLAIN)).isEmpty();
+        assertThat(absent(0, 3).rejectionOfStrong(PLAIN)).isEmpty();
     }
 }

@@ -6,7 +6,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.TimeToLive;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -83,10 +83,10 @@ class CatalogueReplicaTest {
                 tableOf(List.of(first, BucketProperties.defaults("second", 3).at(1)));
         CatalogueReplica.Size one = new CatalogueReplica.Size(1, 0, 0);
 
-        assertThat(Objection.toText(table.objectionToSize(BucketProperties.defaults("third", 3), one)))
+        assertThat(Rejection.toText(table.rejectionOfSize(BucketProperties.defaults("third", 3), one)))
                 .contains("which is the limit");
-        assertThat(table.objectionToSize(first.withRecords(), one)).isEmpty();
-        assertThat(table.objectionToSize(first.retired(), one)).isEmpty();
+        assertThat(table.rejectionOfSize(first.withRecords(), one)).isEmpty();
+        assertThat(table.rejectionOfSize(first.retired(), one)).isEmpty();
     }
 
     @Test
@@ -98,15 +98,15 @@ class CatalogueReplicaTest {
                 .ttlSeconds(TimeToLive.MAX_SECONDS)
                 .time(2)
                 .build();
-        assertThat(CatalogueReplica.objection(never, Set.of(), 3)).isEmpty();
-        assertThat(CatalogueReplica.objection(longest, Set.of(), 3)).isEmpty();
+        assertThat(CatalogueReplica.rejection(never, Set.of(), 3)).isEmpty();
+        assertThat(CatalogueReplica.rejection(longest, Set.of(), 3)).isEmpty();
         for (int seconds : new int[] {-1, TimeToLive.MAX_SECONDS + 1, TimeToLive.UNLIMITED}) {
             BucketProperties wrong = BucketProperties.builder("b")
                     .quorums(1, 1)
                     .ttlSeconds(seconds)
                     .time(2)
                     .build();
-            assertThat(Objection.toText(CatalogueReplica.objection(wrong, Set.of(), 3)))
+            assertThat(Rejection.toText(CatalogueReplica.rejection(wrong, Set.of(), 3)))
                     .isEqualTo("ttlSeconds must be a whole number of seconds from 1 to 315360000, or 0 for values that"
                             + " never expire, not " + seconds);
             assertThat(tableOf(List.of(wrong)).catalogue()).isEmpty();

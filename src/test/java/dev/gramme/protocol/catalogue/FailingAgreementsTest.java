@@ -10,7 +10,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -36,7 +36,7 @@ class FailingAgreementsTest implements TableAgreement.Node {
     private final FaultyClient client = new FaultyClient(keys);
     private final List<TableAgreement.Outcome> outcomes = new ArrayList<>();
     private Catalogue catalogue = Catalogue.EMPTY;
-    private Optional<Objection> objection = Optional.empty();
+    private Optional<Rejection> rejection = Optional.empty();
 
     @ParameterizedTest
     @CsvSource({"REFUSED, false, false", "LOST, true, false", "ANSWER_LOST, true, true"})
@@ -83,7 +83,7 @@ class FailingAgreementsTest implements TableAgreement.Node {
     @Test
     void a_change_beyond_a_limit_is_not_written() {
         change(present -> TABLE);
-        objection = Objection.of("too large");
+        rejection = Rejection.of("too large");
 
         assertThat(change(BucketProperties::retired)).isEqualTo(new TableAgreement.Refused("too large"));
         assertThat(change(present -> null)).isEqualTo(new TableAgreement.Agreed(TABLE.at(1), null));
@@ -121,8 +121,8 @@ class FailingAgreementsTest implements TableAgreement.Node {
     }
 
     @Override
-    public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then) {
-        then.accept(bucket.at(bucket.time() + 1), objection);
+    public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Rejection>> then) {
+        then.accept(bucket.at(bucket.time() + 1), rejection);
     }
 
     @Override

@@ -11,7 +11,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** The simulator runs the agreement itself: see {@code CatalogueClient}. */
 class TableAgreementTest {
     private static final String PREFIX = TableBuckets.prefix("orders");
-    private static final String OBJECTION = "n2 does not support consistency strong";
+    private static final String REJECTION = "n2 does not support consistency strong";
 
     private static final class WithOlderMember implements TableAgreement.Node, LocalClient {
         @Override
@@ -54,8 +54,8 @@ class TableAgreementTest {
         }
 
         @Override
-        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then) {
-            then.accept(bucket, Objection.of(OBJECTION));
+        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Rejection>> then) {
+            then.accept(bucket, Rejection.of(REJECTION));
         }
 
         @Override
@@ -74,6 +74,6 @@ class TableAgreementTest {
         new TableAgreement(node, new InternalClient(node), PREFIX, "delete", present -> null, outcomes::add).begin();
 
         assertThat(outcomes)
-                .containsExactly(new TableAgreement.Refused(OBJECTION), new TableAgreement.Agreed(null, null));
+                .containsExactly(new TableAgreement.Refused(REJECTION), new TableAgreement.Agreed(null, null));
     }
 }

@@ -135,11 +135,11 @@ class FormatOneTest {
     @Test
     void gossip() {
         String hashes = "0000000000000001 0000000000000002 0000000000000003 0000000000000004";
-        MemberDescriptor record = new MemberDescriptor(
+        MemberDescriptor descriptor = new MemberDescriptor(
                 new NodeId("n1"),
                 5,
                 6,
-                MemberDescriptor.Standing.SERVING,
+                MemberDescriptor.ServingState.SERVING,
                 "b:1",
                 "h:2",
                 "z",
@@ -156,7 +156,7 @@ class FormatOneTest {
                 2,
                 3,
                 4,
-                List.of(new Rumour.Alive(record), new Rumour.Accused(new NodeId("n2"), 9, true, new NodeId("n1"))));
+                List.of(new Rumour.Alive(descriptor), new Rumour.Accused(new NodeId("n2"), 9, true, new NodeId("n1"))));
         String carried = hashes + " 02 " + alive + down;
         assertBytes("01 0d 07" + carried, new Message.Ping(7, gossip));
         assertBytes("01 0e 07" + carried, new Message.Ack(7, gossip));
@@ -217,7 +217,7 @@ class FormatOneTest {
                         "LATE_ATTEMPT"),
                 names(CommandCodec.FAILURES));
         assertEquals(List.of("SIBLINGS", "LAST_WRITE_WINS", "MERGE", "STRONG"), names(ConflictPolicy.values()));
-        assertEquals(List.of("SERVING", "IDLE", "LEAVING_FOR_RESTART"), names(MemberDescriptor.Standing.values()));
+        assertEquals(List.of("SERVING", "IDLE", "LEAVING_FOR_RESTART"), names(MemberDescriptor.ServingState.values()));
     }
 
     @Test

@@ -10,6 +10,7 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.project.released.Release;
 import dev.gramme.protocol.message.Message;
+import java.util.Map;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -146,9 +147,22 @@ class MessageCodecTest {
     void the_messages_of_a_release_are_decoded_and_encoded_as_it_did(Release release) {
         assertThat(release.lines("messages")).isNotEmpty().allSatisfy(line -> {
             Bytes sent = Bytes.of(HexFormat.of().parseHex(line.substring(line.indexOf(' ') + 1)));
-            String renamed = line.replaceFirst("^Exchange ", "Sync ").replaceFirst("^BucketTable ", "CataloguePage ");
-            assertEquals(renamed, MessageListing.line(MessageCodec.decode(sent)));
+            assertEquals(withCurrentName(line), MessageListing.line(MessageCodec.decode(sent)));
         });
+    }
+
+    /** A line of a release's listing begins with the name that the message's class had then. */
+    private static String withCurrentName(String line) {
+        Map<String, String> renamed = Map.of(
+                "BucketTable", "CataloguePage",
+                "BulkPiece", "FilePiece",
+                "BulkRequest", "FileRequest",
+                "DiskMarks", "DiskEpochs",
+                "Exchange", "Sync",
+                "LastWords", "FatalError",
+                "Testimony", "PurgeStatus");
+        String name = line.substring(0, line.indexOf(' '));
+        return renamed.getOrDefault(name, name) + line.substring(name.length());
     }
 
     @ParameterizedTest

@@ -47,9 +47,9 @@ import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.ResentWrites;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.message.BulkPiece;
-import dev.gramme.protocol.message.BulkRequest;
-import dev.gramme.protocol.message.DiskMark;
+import dev.gramme.protocol.message.FilePiece;
+import dev.gramme.protocol.message.FileRequest;
+import dev.gramme.protocol.message.DiskEpoch;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
@@ -62,7 +62,7 @@ import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.protocol.message.PodStatus;
-import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.IdentityReport;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RepairRequest;
@@ -238,7 +238,7 @@ final class RandomMessages {
                                 number(), count() % 64, number(), PurgeFence.of(number()), leaf().entries());
             case 26 ->
                 random.nextBoolean()
-                        ? new PurgeReply.Testimony(number(), PurgeReply.Knowledge.values()[random.nextInt(4)])
+                        ? new PurgeReply.PurgeStatus(number(), PurgeReply.Knowledge.values()[random.nextInt(4)])
                         : new PurgeReply.Done(number(), status(), PurgeFence.of(number()), random.nextBoolean());
             case 27 -> keysRequest();
             case 56 -> new ListRequest.Steady(keysRequest());
@@ -276,7 +276,7 @@ final class RandomMessages {
                     case 1 ->
                         new Message.EvictionAnswer(
                                 number(), Message.EvictionAnswer.Consent.values()[random.nextInt(6)], number());
-                    default -> new Message.LastWords(text());
+                    default -> new Message.FatalError(text());
                 };
             case 61 ->
                 new ListReply.Sorted(
@@ -322,10 +322,10 @@ final class RandomMessages {
             case 49 ->
                 random.nextBoolean()
                         ? new WitnessRequest(number(), count() % 64, number())
-                        : new BulkRequest(
+                        : new FileRequest(
                                 number(), count() % 64, number(), number(), Bytes.utf8(text()), count(), number());
             case 50 ->
-                new BulkPiece(
+                new FilePiece(
                         number(),
                         status(),
                         number(),
@@ -340,11 +340,11 @@ final class RandomMessages {
                         ? new Message.Progress(number())
                         : new Message.Declined(number(), random.nextBoolean(), random.nextBoolean());
             case 54 ->
-                new Message.DiskMarks(
+                new Message.DiskEpochs(
                         random.nextLong(),
                         random.nextLong(),
-                        new DiskMark(number(), random.nextLong(), number()),
-                        new DiskMark(number(), random.nextLong(), number()),
+                        new DiskEpoch(number(), random.nextLong(), number()),
+                        new DiskEpoch(number(), random.nextLong(), number()),
                         random.nextBoolean(),
                         random.nextBoolean());
             case 51 ->
@@ -405,14 +405,14 @@ final class RandomMessages {
                         random.nextBoolean() ? ringSnapshot() : null,
                         random.nextBoolean() ? buckets() : null,
                         random.nextInt(3) == 0 ? accessKeys() : null,
-                        random.nextBoolean() ? provenance() : null);
+                        random.nextBoolean() ? identityReport() : null);
         };
     }
 
-    private Provenance provenance() {
-        Set<Provenance.Fact> facts = EnumSet.allOf(Provenance.Fact.class);
+    private IdentityReport identityReport() {
+        Set<IdentityReport.Fact> facts = EnumSet.allOf(IdentityReport.Fact.class);
         facts.removeIf(fact -> random.nextBoolean());
-        return new Provenance(random.nextLong(), number(), random.nextLong(), facts, random.nextLong(), text());
+        return new IdentityReport(random.nextLong(), number(), random.nextLong(), facts, random.nextLong(), text());
     }
 
     private Ballot ballot() {
@@ -431,7 +431,7 @@ final class RandomMessages {
                         lock,
                         random.nextBoolean() ? Bytes.EMPTY : Bytes.utf8("a stream, changes")),
                 ballot());
-        return random.nextBoolean() ? state : Register.withPlainPast(state, causalContext());
+        return random.nextBoolean() ? state : Register.withPreConsensusHistory(state, causalContext());
     }
 
     private KeyRange range() {
@@ -544,7 +544,7 @@ final class RandomMessages {
                 ttl,
                 nodeOrNone(),
                 random.nextInt(4) == 0 ? new AttemptTimes(count(), count(), count()) : null,
-                RequestOptions.Copy.values()[Math.max(0, random.nextInt(-8, 3))]);
+                RequestOptions.Duplicate.values()[Math.max(0, random.nextInt(-8, 3))]);
         return new PutCommand(
                 key(),
                 causalContext(),
@@ -604,7 +604,7 @@ final class RandomMessages {
         for (int i = random.nextInt(4); i > 0; i--) {
             rumours.add(
                     random.nextBoolean()
-                            ? new Rumour.Alive(record())
+                            ? new Rumour.Alive(descriptor())
                             : new Rumour.Accused(node(), incarnation(), random.nextBoolean(), node()));
         }
         return new Gossip(number(), number(), number(), number(), rumours);
@@ -614,8 +614,8 @@ final class RandomMessages {
         return Math.floorMod(random.nextLong(), MemberDescriptor.MAX_INCARNATION + 1);
     }
 
-    private MemberDescriptor record() {
-        MemberDescriptor.Standing[] standings = MemberDescriptor.Standing.values();
+    private MemberDescriptor descriptor() {
+        MemberDescriptor.ServingState[] standings = MemberDescriptor.ServingState.values();
         int gained = random.nextInt(100);
         boolean inProgress = random.nextBoolean();
         TransitionProgress progress = new TransitionProgress(

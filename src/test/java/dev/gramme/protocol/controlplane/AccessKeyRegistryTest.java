@@ -48,7 +48,7 @@ class AccessKeyRegistryTest {
                 new NodeId("n2"),
                 1,
                 1,
-                MemberDescriptor.Standing.SERVING,
+                MemberDescriptor.ServingState.SERVING,
                 "",
                 "",
                 "",

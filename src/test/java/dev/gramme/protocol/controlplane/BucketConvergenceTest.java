@@ -10,7 +10,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -86,9 +86,9 @@ class BucketConvergenceTest {
     @Test
     void impossible_properties_are_refused_with_the_reason() {
         Process first = cluster.start(1);
-        assertObjection(first, "users", -1, 1, "r must be 1 to N = 3, not -1");
-        assertObjection(first, "users", 1, 4, "w must be 1 to N = 3, not 4");
-        assertObjection(first, "no/slash", 1, 1, "a bucket's name");
+        assertRejection(first, "users", -1, 1, "r must be 1 to N = 3, not -1");
+        assertRejection(first, "users", 1, 4, "w must be 1 to N = 3, not 4");
+        assertRejection(first, "no/slash", 1, 1, "a bucket's name");
         assertTrue(first.published.isEmpty());
     }
 
@@ -104,7 +104,7 @@ class BucketConvergenceTest {
         assertFalse(set(registry, reset, List.of(member(14)), effects));
         assertTrue(set(registry, reset, List.of(member(15)), effects));
 
-        assertTrue(Objection.toText(registry.objectionTo(member(14))).contains("resetting r or w"));
+        assertTrue(Rejection.toText(registry.rejectionOf(member(14))).contains("resetting r or w"));
         Message changes = registry.takeChanges();
         assertEquals(changes, MessageCodec.decode(MessageCodec.encode(changes)));
     }
@@ -122,8 +122,8 @@ class BucketConvergenceTest {
             assertEquals(atThree, registry.table().catalogue().get("accounts"));
             assertEquals(
                     replicas != 3,
-                    Objection.toText(registry.objectionTo(member(14))).contains("before N was changed"));
-            assertEquals(Optional.empty(), registry.objectionTo(member(15)));
+                    Rejection.toText(registry.rejectionOf(member(14))).contains("before N was changed"));
+            assertEquals(Optional.empty(), registry.rejectionOf(member(15)));
             assertTrue(set(registry, atThree.withRecords(), List.of(member(15)), new ArrayList<>()));
         }
     }
@@ -139,10 +139,10 @@ class BucketConvergenceTest {
         assertFalse(set(registry, BucketProperties.defaults("more", 3), List.of(member(13)), effects));
         assertTrue(((ControlEffect.BucketSet) effects.getLast()).error().startsWith("1024 buckets have properties"));
         assertTrue(set(registry, BucketProperties.defaults("b7", 3), List.of(member(13)), effects));
-        assertEquals(Optional.empty(), registry.objectionTo(member(13)));
+        assertEquals(Optional.empty(), registry.rejectionOf(member(13)));
 
         assertTrue(set(registry, BucketProperties.defaults("more", 3), List.of(member(14)), effects));
-        assertTrue(Objection.toText(registry.objectionTo(member(13))).contains("can't hold as many buckets"));
+        assertTrue(Rejection.toText(registry.rejectionOf(member(13))).contains("can't hold as many buckets"));
     }
 
     @Test
@@ -234,10 +234,10 @@ class BucketConvergenceTest {
         assertTrue(((ControlEffect.BucketSet) effects.getFirst()).error().contains("does not support quorum strict"));
 
         assertTrue(set(registry, strict, List.of(member(18)), effects));
-        assertTrue(registry.objectionTo(member(17)).isPresent());
+        assertTrue(registry.rejectionOf(member(17)).isPresent());
 
         assertTrue(set(registry, MERGING, List.of(member(18)), effects));
-        assertTrue(registry.objectionTo(member(17)).isEmpty());
+        assertTrue(registry.rejectionOf(member(17)).isEmpty());
     }
 
     @Test
@@ -254,11 +254,11 @@ class BucketConvergenceTest {
         assertTrue(set(registry, tagged, List.of(member(14)), effects));
         assertEquals(
                 14, MessageCodec.encode(registry.table().differences(null, 0)).array()[0]);
-        assertTrue(Objection.toText(registry.objectionTo(member(13)))
+        assertTrue(Rejection.toText(registry.rejectionOf(member(13)))
                 .contains("indexes over arrays, which the bucket carts has"));
 
         assertTrue(set(registry, plain, List.of(member(13)), effects));
-        assertEquals(Optional.empty(), registry.objectionTo(member(13)));
+        assertEquals(Optional.empty(), registry.rejectionOf(member(13)));
     }
 
     private static Message.Sync sync(MemberDescriptor from) {
@@ -296,7 +296,7 @@ class BucketConvergenceTest {
                 new NodeId("n" + format),
                 1,
                 0,
-                MemberDescriptor.Standing.values()[0],
+                MemberDescriptor.ServingState.values()[0],
                 "h:1",
                 "h:2",
                 "z",
@@ -351,7 +351,7 @@ class BucketConvergenceTest {
         return answer.properties();
     }
 
-    private static void assertObjection(Process process, String bucket, int r, int w, String part) {
+    private static void assertRejection(Process process, String bucket, int r, int w, String part) {
         ControlEffect.BucketSet answer =
                 answer(process, BucketProperties.builder(bucket).quorums(r, w).build());
         assertTrue(answer.error().contains(part), answer.error());

@@ -12,7 +12,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.automatic.LastAttempt;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.membership.Timings;
 import dev.gramme.protocol.message.Message;
@@ -100,7 +100,7 @@ public final class ControlCluster {
                     settings(id, address, bootId, setup),
                     new TreeMap<>(),
                     stored,
-                    kept == null ? SavedMarks.NONE : marksOnDisk.getOrDefault(id, SavedMarks.NONE),
+                    kept == null ? SavedDiskEpochs.NONE : marksOnDisk.getOrDefault(id, SavedDiskEpochs.NONE),
                     kept);
             if (kept != null && attemptsOnDisk.get(id) instanceof byte[] file) {
                 plane.resume(LastAttempt.decode(file));
@@ -152,7 +152,7 @@ public final class ControlCluster {
     private final TreeSet<String> cut = new TreeSet<>();
     private final SortedMap<String, Process> byAddress = new TreeMap<>();
     private final List<Process> processes = new ArrayList<>();
-    public final SortedMap<NodeId, SavedMarks> marksOnDisk = new TreeMap<>();
+    public final SortedMap<NodeId, SavedDiskEpochs> marksOnDisk = new TreeMap<>();
     private final SortedMap<NodeId, byte[]> attemptsOnDisk = new TreeMap<>();
     /** The addresses in the list of members that the next processes get. */
     final SortedMap<NodeId, String> listed = new TreeMap<>();
@@ -341,11 +341,11 @@ public final class ControlCluster {
         switch (effect) {
             case ControlEffect.Send send -> send(process, send.to(), send.message());
             case ControlEffect.Contact contact -> contact(process, contact);
-            case ControlEffect.SaveMarks write
-            when process.isDiskFull -> deliver(process, new ControlEvent.MarksSaved(false, false));
-            case ControlEffect.SaveMarks write -> {
-                marksOnDisk.put(process.id, write.marks());
-                deliver(process, new ControlEvent.MarksSaved(write.witness() != null || write.isWiped(), true));
+            case ControlEffect.SaveEpochs write
+            when process.isDiskFull -> deliver(process, new ControlEvent.EpochsSaved(false, false));
+            case ControlEffect.SaveEpochs write -> {
+                marksOnDisk.put(process.id, write.epochs());
+                deliver(process, new ControlEvent.EpochsSaved(write.witness() != null || write.isWiped(), true));
             }
             case ControlEffect.SaveAttempt write ->
                 attemptsOnDisk.put(process.id, write.attempt().encode());

@@ -22,7 +22,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.message.MemberDescriptor.Standing;
+import dev.gramme.protocol.message.MemberDescriptor.ServingState;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.BitSet;
@@ -153,7 +153,7 @@ class JoinAndLeaveTest {
         cluster.run(6_000);
         for (Process process : cluster.running()) {
             assertEquals(State.DOWN, process.sees("n4"));
-            assertEquals(Standing.LEAVING_FOR_RESTART, process.snapshot("n4").standing());
+            assertEquals(ServingState.LEAVING_FOR_RESTART, process.snapshot("n4").servingState());
             assertEquals("", process.snapshot("n4").problem());
             assertFalse(process.effects.contains(new ControlEffect.Observed(MetricEvent.MEMBER_DOWN, 1)));
         }
@@ -296,9 +296,9 @@ class JoinAndLeaveTest {
         assertEquals(ring, one.at(1).plane.view().ring());
         assertEquals(
                 Set.of(ControlCluster.node(1)),
-                foreign.snapshot().disputes().reasons().keySet());
+                foreign.snapshot().rejectedPeers().reasons().keySet());
         assertEquals(
-                Set.of(foreign.id), one.at(1).snapshot().disputes().reasons().keySet());
+                Set.of(foreign.id), one.at(1).snapshot().rejectedPeers().reasons().keySet());
     }
 
     @Test

@@ -123,7 +123,7 @@ class ManualEvictionTest extends EvictionFixture {
                 joining, transition, new RingBootstrap(joining, null, new StagedChanges(1, List.of())), 0);
 
         assertThat(adoption.judge(new RingSnapshot(evicted, null, List.of()), 0, node(1), new TreeMap<>()))
-                .isEqualTo(new RingAdoption.Verdict.AdoptLater(/* isLeftOut= */ true));
+                .isEqualTo(new RingAdoption.Decision.AdoptLater(/* isLeftOut= */ true));
     }
 
     @Test
@@ -199,8 +199,8 @@ class ManualEvictionTest extends EvictionFixture {
         assertThat(BackupSources.ofCluster(report, List.of(report)).absent()).contains(node(5));
 
         BucketProperties plain = BucketProperties.builder("b").build();
-        assertThat(new AbsentMembers(List.of(), view).objectionToStrong(plain)).isEmpty();
-        assertThat(new AbsentMembers(List.of(node(4)), view).objectionToStrong(plain))
+        assertThat(new AbsentMembers(List.of(), view).rejectionOfStrong(plain)).isEmpty();
+        assertThat(new AbsentMembers(List.of(node(4)), view).rejectionOfStrong(plain))
                 .isPresent();
     }
 }

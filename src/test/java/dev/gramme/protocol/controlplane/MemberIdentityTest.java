@@ -215,7 +215,7 @@ class MemberIdentityTest {
             ClusterSnapshot.MemberState state = process.snapshot("n6");
             assertEquals(State.UP, state.liveness());
             assertEquals(0, state.partitions());
-            assertEquals(MemberDescriptor.Standing.IDLE, state.standing());
+            assertEquals(MemberDescriptor.ServingState.IDLE, state.servingState());
             assertEquals(List.of(), process.snapshot().problems());
             assertEquals(6, process.peers.size() + 1);
         }

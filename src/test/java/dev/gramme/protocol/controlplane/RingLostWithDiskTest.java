@@ -215,7 +215,7 @@ class RingLostWithDiskTest {
     @Test
     void a_wiped_first_node_recognises_that_others_knew_its_ring_before() {
         RingAgreement wiped = firstOfAll();
-        wiped.membersChanged(records(1));
+        wiped.membersChanged(descriptors(1));
         wiped.merge(new RingSnapshot(alone, proposal(alone, 3), List.of()), 0, N2);
         assertTrue(topologyToPersist(wiped).incompleteBefore() > 0);
     }
@@ -223,23 +223,23 @@ class RingLostWithDiskTest {
     @Test
     void a_new_first_node_marks_no_loss_when_others_join() {
         RingAgreement first = firstOfAll();
-        first.membersChanged(records(0));
-        first.membersChanged(records(1));
+        first.membersChanged(descriptors(0));
+        first.membersChanged(descriptors(1));
         first.merge(new RingSnapshot(alone, proposal(alone, 3), List.of()), 0, N2);
         assertEquals(0, topologyToPersist(first).incompleteBefore());
     }
 
     /** The records of this node and of another that uses a ring of this version. */
-    private static SortedMap<NodeId, MemberDescriptor> records(long settled) {
-        SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
+    private static SortedMap<NodeId, MemberDescriptor> descriptors(long settled) {
+        SortedMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
         for (NodeId id : List.of(N1, N2)) {
             TransitionProgress progress = new TransitionProgress(id.equals(N1) ? 1 : settled, null, null, 0, 0, 0, 0);
-            records.put(
+            descriptors.put(
                     id,
                     new MemberDescriptor(
-                            id, 1, 1, MemberDescriptor.Standing.IDLE, "b", "h", "", 100, true, 1, "test", 0, progress));
+                            id, 1, 1, MemberDescriptor.ServingState.IDLE, "b", "h", "", 100, true, 1, "test", 0, progress));
         }
-        return records;
+        return descriptors;
     }
 
     @Test
@@ -265,27 +265,27 @@ class RingLostWithDiskTest {
     @Test
     void a_wiped_node_ends_the_transition_if_the_other_member_is_gone() {
         RingAgreement wiped = firstOfAll();
-        wiped.membersChanged(records(1));
+        wiped.membersChanged(descriptors(1));
         wiped.merge(new RingSnapshot(alone, proposal(alone, 2), List.of()), 0, N2);
         persist(wiped, topologyToPersist(wiped));
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>(Map.of(N1, Liveness.UP, N2, Liveness.DOWN));
 
-        String cancelled = wiped.administer(new ClusterCommand.Cancel(), records(1), liveness, KnownStorage.NONE)
+        String cancelled = wiped.administer(new ClusterCommand.Cancel(), descriptors(1), liveness, KnownStorage.NONE)
                 .refusal();
         assertTrue(cancelled.contains("can't be cancelled any more"), cancelled);
         ClusterCommand remove = new ClusterCommand.Stage(StagedChange.Kind.REMOVE, N2, 0, null);
         assertEquals(
                 "",
-                wiped.administer(remove, records(1), liveness, KnownStorage.NONE)
+                wiped.administer(remove, descriptors(1), liveness, KnownStorage.NONE)
                         .refusal());
         ClusterCommandOutcome plan =
-                wiped.administer(new ClusterCommand.Plan(), records(1), liveness, KnownStorage.NONE);
+                wiped.administer(new ClusterCommand.Plan(), descriptors(1), liveness, KnownStorage.NONE);
         assertEquals("", plan.refusal());
         ClusterCommand commit =
                 new ClusterCommand.Commit(Objects.requireNonNull(plan.plan()).id());
         assertEquals(
                 "",
-                wiped.administer(commit, records(1), liveness, KnownStorage.NONE)
+                wiped.administer(commit, descriptors(1), liveness, KnownStorage.NONE)
                         .refusal());
         persist(wiped, topologyToPersist(wiped));
         assertEquals(

@@ -10,7 +10,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
@@ -97,13 +97,13 @@ class RingTableMergeTest {
     void two_first_rings_that_differ_are_never_merged() {
         Ring other = Claim.first(64, 3, List.of(new RingMember(N1, "", 100), new RingMember(N5, "", 100)));
         assertContains(
-                Objection.toText(agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5)),
+                Rejection.toText(agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5)),
                 "of the same version 1",
                 "make them the same",
                 "empty data directory");
         Ring shape = Claim.first(32, 3, first.members().values());
         assertContains(
-                Objection.toText(agreement.merge(new RingSnapshot(shape, null, List.of()), 0, N5)),
+                Rejection.toText(agreement.merge(new RingSnapshot(shape, null, List.of()), 0, N5)),
                 "Q = 32",
                 "another cluster");
         assertEquals(first, agreement.topology().settled());
@@ -115,8 +115,8 @@ class RingTableMergeTest {
         Ring one = Claim.first(64, 3, others);
         Ring later = new Ring(7, 3, one.members(), one.owners());
         for (Ring other : List.of(one, later)) {
-            String objection = Objection.toText(agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5));
-            assertContains(objection, "no member in common", "another cluster of the same name");
+            String rejection = Rejection.toText(agreement.merge(new RingSnapshot(other, null, List.of()), 0, N5));
+            assertContains(rejection, "no member in common", "another cluster of the same name");
             assertEquals(first, agreement.topology().settled());
         }
         Ring grown = Claim.change(first, with(first, N5));
@@ -130,9 +130,9 @@ class RingTableMergeTest {
         List<RingMember> some = List.of(new RingMember(N1, "", 100), new RingMember(N5, "", 100));
         Ring foreign = Claim.first(64, 3, some);
         Ring later = Claim.change(foreign, with(foreign, N2));
-        String objection = Objection.toText(
+        String rejection = Rejection.toText(
                 agreement.merge(new RingSnapshot(later, null, List.of()), foreign.lineageIfFirst(), N5));
-        assertContains(objection, "descends from another first ring", "another cluster of the same name");
+        assertContains(rejection, "descends from another first ring", "another cluster of the same name");
         persist(agreement);
         assertEquals(first, agreement.topology().settled());
         Ring grown = Claim.change(first, with(first, N5));

@@ -21,7 +21,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Gossip;
@@ -97,11 +97,11 @@ class StrictRequestsAfterRestartTest {
         Process first = cluster.at(1);
         Process third = cluster.at(3);
         long later = first.plane.view().ring().version() + 1;
-        MemberDescriptor record = new MemberDescriptor(
+        MemberDescriptor descriptor = new MemberDescriptor(
                 third.id,
                 third.bootId,
                 cluster.now().wallMillis() + 1_000_000,
-                MemberDescriptor.Standing.SERVING,
+                MemberDescriptor.ServingState.SERVING,
                 third.address,
                 "http-of-n3",
                 "",
@@ -111,7 +111,7 @@ class StrictRequestsAfterRestartTest {
                 "test",
                 0,
                 new TransitionProgress(later, null, null, 0, 0, 0, 0));
-        Gossip gossip = new Gossip(third.bootId, 0, 0, 0, List.of(new Rumour.Alive(record)));
+        Gossip gossip = new Gossip(third.bootId, 0, 0, 0, List.of(new Rumour.Alive(descriptor)));
         first.handle(new ControlEvent.Received(third.id, new Message.Rumours(gossip)));
         assertFalse(first.plane.view().isCurrent());
     }
@@ -213,7 +213,7 @@ class StrictRequestsAfterRestartTest {
         AbsentMembers absent = new AbsentMembers(List.of(ControlCluster.node(3)), first.plane.view());
         assertEquals(
                 hasMark,
-                absent.objectionToStrong(BucketProperties.builder("b").build()).isEmpty());
+                absent.rejectionOfStrong(BucketProperties.builder("b").build()).isEmpty());
         assertEquals(hasMark, first.plane.view().allSupport(MessageCodec.FORMAT));
     }
 
@@ -224,7 +224,7 @@ class StrictRequestsAfterRestartTest {
         List<PersistedTopology> kept = List.of(ringOnDisk(cluster, 1), ringOnDisk(cluster, 2));
         IntStream.rangeClosed(1, 3).forEach(cluster::kill);
         cluster.marksOnDisk.replaceAll(
-                (node, marks) -> new SavedMarks(marks.own(), marks.ofMembers(), new TreeMap<>()));
+                (node, epochs) -> new SavedDiskEpochs(epochs.own(), epochs.ofMembers(), new TreeMap<>()));
         Process first = restart(cluster, 1, kept.get(0));
         restart(cluster, 2, kept.get(1));
         cluster.run(3_000);
@@ -232,7 +232,7 @@ class StrictRequestsAfterRestartTest {
         first.handle(new ControlEvent.SetBucket(
                 1, BucketProperties.builder("b").policy(ConflictPolicy.STRONG).build()));
 
-        assertEquals(Formats.DISK_MARKS, first.plane.view().newestFormatOfAll());
+        assertEquals(Formats.DISK_EPOCHS, first.plane.view().newestFormatOfAll());
         assertTrue(first.effects.stream()
                 .anyMatch(effect -> effect instanceof ControlEffect.BucketSet set
                         && set.error().isEmpty()));

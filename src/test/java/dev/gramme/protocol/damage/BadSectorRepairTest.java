@@ -59,15 +59,15 @@ class BadSectorRepairTest {
     private final PendingRequests requests = new PendingRequests();
     private final BadSectorRepair repair = new BadSectorRepair(SELF, LoopPartitions.ALL, errors, requests);
     private final MemoryDisk lastDisk = new MemoryDisk(3);
-    private final Map<NodeId, CopyWitness> witnesses =
+    private final Map<NodeId, ReplicaWitness> witnesses =
             Map.of(OWNERS.get(1), witness(OWNERS.get(1), new MemoryDisk(2)), LAST, witness(LAST, lastDisk));
     private ClusterState cluster = FiveNodes.without();
     private Runnable beforeEachAnswer = () -> {};
     private long millis;
     private long lastId;
 
-    private static CopyWitness witness(NodeId node, MemoryDisk disk) {
-        return new CopyWitness(node, disk, disk.losses, new TestBudget());
+    private static ReplicaWitness witness(NodeId node, MemoryDisk disk) {
+        return new ReplicaWitness(node, disk, disk.losses, new TestBudget());
     }
 
     @BeforeEach
@@ -78,7 +78,7 @@ class BadSectorRepairTest {
 
     @Test
     void a_file_is_set_aside_only_after_its_error_has_lasted() {
-        assertThat(isSetAsideWithin(BadSectorRepair.PATIENCE_MILLIS)).isFalse();
+        assertThat(isSetAsideWithin(BadSectorRepair.TOTAL_TIMEOUT_MILLIS)).isFalse();
         assertThat(isSetAsideWithin(2_000)).isTrue();
     }
 
@@ -174,7 +174,7 @@ class BadSectorRepairTest {
         EventContext event = new EventContext(cluster, new Now(0, 0), out);
         WitnessRequest request =
                 new WitnessRequest(1, PARTITION, cluster.view().ring().hash());
-        CopyWitness witness = witnesses.get(LAST);
+        ReplicaWitness witness = witnesses.get(LAST);
         witness.handle(SELF, request, event);
         witness.tick(event);
         lastDisk.broken = breaks;

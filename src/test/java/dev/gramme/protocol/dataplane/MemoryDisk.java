@@ -17,7 +17,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.protocol.message.KeyDigest;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.DerivedReads;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.IndexNotReadyException;
@@ -49,7 +49,7 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     public boolean isBuildingIndex;
     public boolean broken;
 
-    public BulkStore bulk = BulkStore.NONE;
+    public FileTransferStore bulk = FileTransferStore.NONE;
     /** How many keys scans have returned. */
     int scannedKeys;
 
@@ -154,7 +154,7 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     }
 
     @Override
-    public BulkStore bulk() {
+    public FileTransferStore bulk() {
         return bulk;
     }
 

@@ -145,7 +145,7 @@ class QuarantinePlannerTest {
         for (int pages = 0; !find(planner, P); pages++) {
             assertTrue(pages < 100);
         }
-        return planner.mintedInThisRun(P);
+        return planner.mintedInThisBoot(P);
     }
 
     private static List<Dot> dots(Mutation mutation) {
@@ -241,14 +241,14 @@ class QuarantinePlannerTest {
             mint(key(i), owner);
         }
 
-        List<Mutation> record = new ArrayList<>(kept(quarantine(bytes)));
+        List<Mutation> logEntry = new ArrayList<>(kept(quarantine(bytes)));
         replica = bootId();
         PurgeStore.HintDrops drops = quarantine(bytes).withoutHints(P, PROMISED, true);
-        record.addAll(drops.mutations());
+        logEntry.addAll(drops.mutations());
 
         assertFalse(drops.complete());
-        assertTrue(record.size() > 10);
-        assertTrue(record.stream().mapToLong(QuarantinePlannerTest::bytes).sum() <= queuedBytes / 3);
+        assertTrue(logEntry.size() > 10);
+        assertTrue(logEntry.stream().mapToLong(QuarantinePlannerTest::bytes).sum() <= queuedBytes / 3);
     }
 
     private static long bytes(Mutation mutation) {
@@ -345,10 +345,10 @@ class QuarantinePlannerTest {
         mint(key(1), null);
         QuarantinePlanner planner = quarantine();
         assertTrue(IntStream.range(0, 100).anyMatch(page -> find(planner, P)));
-        assertThat(planner.mintedInThisRun(P + 1)).as("another partition").isNull();
+        assertThat(planner.mintedInThisBoot(P + 1)).as("another partition").isNull();
         disk.broken = true;
 
-        assertThat(planner.mintedInThisRun(P)).isNull();
+        assertThat(planner.mintedInThisBoot(P)).isNull();
     }
 
     @Test

@@ -292,8 +292,8 @@ class BackgroundDeletesTest {
     void a_write_that_replaces_one_version_more_has_another_idempotency_key() {
         CausalContext one = CausalContext.EMPTY.withDot(new Dot(7, 5));
         assertNotEquals(
-                DeleteJobs.idempotencyKey("d", Bytes.EMPTY, one),
-                DeleteJobs.idempotencyKey("d", Bytes.EMPTY, one.withDot(new Dot(7, 9))));
+                DeleteJobStore.idempotencyKey("d", Bytes.EMPTY, one),
+                DeleteJobStore.idempotencyKey("d", Bytes.EMPTY, one.withDot(new Dot(7, 9))));
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -29,9 +29,9 @@ class ArrayEntriesTest {
                 .toList();
     }
 
-    private static String objection(String... fields) {
-        return Objection.toText(
-                Indexes.of(List.of(Index.of("tag", List.of(fields)))).objection(false));
+    private static String rejection(String... fields) {
+        return Rejection.toText(
+                Indexes.of(List.of(Index.of("tag", List.of(fields)))).rejection(false));
     }
 
     @ParameterizedTest
@@ -53,7 +53,7 @@ class ArrayEntriesTest {
             /t/~0*       | {"t":{"~*":"a"}}                                 | a
             """)
     void only_the_step_for_each_element_leads_to_all_of_them(String pointer, String json, String elements) {
-        assertThat(objection(pointer)).isEmpty();
+        assertThat(rejection(pointer)).isEmpty();
         assertThat(keysOfEntries(pointer, json))
                 .isEqualTo(Arrays.stream(elements == null ? new String[0] : elements.split(" "))
                         .map(element -> Entries.keyOf(List.of(Bytes.utf8(element))))
@@ -84,11 +84,11 @@ class ArrayEntriesTest {
     @ParameterizedTest
     @ValueSource(strings = {"/tags~*", "/tags/~*x", "/tags/~**", "/tags/~*\n", "/tags/~", "~*", "tags/~*"})
     void the_step_must_stand_alone(String pointer) {
-        assertThat(objection(pointer)).contains("is not a JSON Pointer", "/tags/~*");
+        assertThat(rejection(pointer)).contains("is not a JSON Pointer", "/tags/~*");
     }
 
     @Test
     void the_second_field_can_not_have_the_step() {
-        assertThat(objection("/items/~*/sku", "/items/~*/price")).contains("the second field", "~*");
+        assertThat(rejection("/items/~*/sku", "/items/~*/price")).contains("the second field", "~*");
     }
 }

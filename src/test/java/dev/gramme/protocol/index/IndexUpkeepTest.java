@@ -68,16 +68,16 @@ class IndexUpkeepTest {
 
     @Test
     void a_partition_is_marked_as_built_only_once_its_entries_are_delivered() {
-        Key mark = new PassMarks(nodes.ring.partitions()).of(hidden, partition);
+        Key marker = new PassMarkers(nodes.ring.partitions()).of(hidden, partition);
         write();
         nodes.refused = flight -> flight.message() instanceof IndexRequest request
-                && request.items().stream().anyMatch(item -> !PassMarks.isMark(item.entry()));
+                && request.items().stream().anyMatch(item -> !PassMarkers.isMarker(item.entry()));
         setIndexes(createdTime, index);
-        assertThat(nodes.held(owner, mark).values()).isEmpty();
+        assertThat(nodes.held(owner, marker).values()).isEmpty();
 
         nodes.heal();
         nodes.pass(3_000);
-        assertThat(nodes.held(owner, mark).values()).hasSize(1);
+        assertThat(nodes.held(owner, marker).values()).hasSize(1);
         assertThat(entries()).hasSize(1);
     }
 

@@ -43,14 +43,14 @@ class RoutineChecksTest {
                 new BucketPage.BucketSize("b", keysOfNode / led, 0),
                 hidden,
                 new BucketPage.BucketSize(hidden, keysOfNode / led, 0));
-        long[] marks = new long[led];
+        long[] markers = new long[led];
         int[] checks = new int[led];
         for (long millis = 0; millis <= 24 * days * HOUR_MILLIS; millis += HOUR_MILLIS) {
             EventContext event =
                     new EventContext(cluster, new Now(millis * 1_000_000, millis), new PartialEffects() {});
             for (int i = 0; i < led; i++) {
-                if (routine.of(List.of(bucket), sizes, event).begins(bucket, index, millis - marks[i])) {
-                    marks[i] = millis;
+                if (routine.of(List.of(bucket), sizes, event).begins(bucket, index, millis - markers[i])) {
+                    markers[i] = millis;
                     checks[i]++;
                 }
             }

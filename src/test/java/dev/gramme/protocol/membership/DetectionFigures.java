@@ -23,7 +23,7 @@ import java.util.TreeMap;
 final class DetectionFigures {
     private static final long WARM_UP_MILLIS = 3_000;
     private static final long CRASHES_APART_MILLIS = 250;
-    private static final long PATIENCE_MILLIS = 40_000;
+    private static final long TIMEOUT_MILLIS = 40_000;
 
     /**
      * Results for crashes.
@@ -105,7 +105,7 @@ final class DetectionFigures {
         }
         world.observer = node -> victims.forEach(victim -> look(world, node, victim, size - count));
         long end = WARM_UP_MILLIS;
-        while (end < PATIENCE_MILLIS && victims.stream().anyMatch(v -> v.everywhere < 0)) {
+        while (end < TIMEOUT_MILLIS && victims.stream().anyMatch(v -> v.everywhere < 0)) {
             end += 250;
             world.run(end);
         }
@@ -145,7 +145,7 @@ final class DetectionFigures {
     }
 
     private static void note(Node node, int slow, Set<String> suspicions, Set<String> downs) {
-        for (NodeId id : node.swim.records().keySet()) {
+        for (NodeId id : node.swim.descriptors().keySet()) {
             if (node.swim.status(id) == MemberStatus.ALIVE) {
                 continue;
             }

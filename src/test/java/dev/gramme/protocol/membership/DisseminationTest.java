@@ -64,6 +64,6 @@ class DisseminationTest {
     }
 
     private static Rumour alive(String name, long incarnation) {
-        return new Rumour.Alive(MembershipTableTest.record(name, 1, incarnation));
+        return new Rumour.Alive(MembershipTableTest.descriptor(name, 1, incarnation));
     }
 }

@@ -28,7 +28,7 @@ public record GossipCost(int nodes) {
     private Swim knowingAll() {
         Swim swim = new SwimWorld(1, FAIR, 1).nodes.getFirst().swim;
         for (int number = 1; number < nodes; number++) {
-            swim.introduce(SwimWorld.record(number));
+            swim.introduce(SwimWorld.descriptor(number));
         }
         return swim;
     }

@@ -53,14 +53,14 @@ class MembershipTableTest {
 
     @Test
     void a_suspicion_holds_until_the_member_answers_with_a_higher_incarnation() {
-        membershipTable.learn(record("a", 1, 5));
+        membershipTable.learn(descriptor("a", 1, 5));
         assertTrue(membershipTable.learn(new Rumour.Accused(A, 5, false, B)));
         assertEquals(MemberStatus.SUSPECT, membershipTable.status(A));
         assertTrue(membershipTable.learn(new Rumour.Accused(A, 5, true, B)));
         assertEquals(MemberStatus.DOWN, membershipTable.status(A));
         assertFalse(membershipTable.learn(new Rumour.Accused(A, 5, false, B)), "down is above suspect");
-        assertFalse(membershipTable.learn(record("a", 1, 5)));
-        assertTrue(membershipTable.learn(record("a", 1, 6)));
+        assertFalse(membershipTable.learn(descriptor("a", 1, 5)));
+        assertTrue(membershipTable.learn(descriptor("a", 1, 6)));
         assertEquals(MemberStatus.ALIVE, membershipTable.status(A));
         membershipTable.learn(new Rumour.Accused(A, 5, true, B));
         assertEquals(MemberStatus.ALIVE, membershipTable.status(A), "of a former incarnation");
@@ -70,21 +70,21 @@ class MembershipTableTest {
     void a_suspicion_that_arrives_before_the_record_holds_too() {
         membershipTable.learn(new Rumour.Accused(A, 5, true, B));
         assertEquals(5, membershipTable.highestIncarnation(A));
-        membershipTable.learn(record("a", 1, 5));
+        membershipTable.learn(descriptor("a", 1, 5));
         assertEquals(MemberStatus.DOWN, membershipTable.status(A));
     }
 
     @Test
     void of_two_processes_the_one_with_the_higher_incarnation_is_the_member() {
-        membershipTable.learn(record("a", 9, 5));
-        assertTrue(membershipTable.learn(record("a", 1, 6)));
-        assertFalse(membershipTable.learn(record("a", 9, 5)));
-        assertEquals(1, membershipTable.record(A).bootId());
+        membershipTable.learn(descriptor("a", 9, 5));
+        assertTrue(membershipTable.learn(descriptor("a", 1, 6)));
+        assertFalse(membershipTable.learn(descriptor("a", 9, 5)));
+        assertEquals(1, membershipTable.descriptor(A).bootId());
     }
 
     @Test
     void different_tables_have_different_hashes() {
-        membershipTable.learn(record("a", 1, 5));
+        membershipTable.learn(descriptor("a", 1, 5));
         long alive = membershipTable.hash();
         membershipTable.learn(new Rumour.Accused(A, 5, false, B));
         long suspect = membershipTable.hash();
@@ -103,7 +103,7 @@ class MembershipTableTest {
 
     private static void learn(MembershipTable membershipTable, Rumour rumour) {
         switch (rumour) {
-            case Rumour.Alive alive -> membershipTable.learn(alive.record());
+            case Rumour.Alive alive -> membershipTable.learn(alive.descriptor());
             case Rumour.Accused accused -> membershipTable.learn(accused);
         }
     }
@@ -113,20 +113,20 @@ class MembershipTableTest {
         int incarnation = random.nextInt(4);
         // One process never sends two different records with the same incarnation.
         return random.nextBoolean()
-                ? new Rumour.Alive(record(name, random.nextInt(2), incarnation))
+                ? new Rumour.Alive(descriptor(name, random.nextInt(2), incarnation))
                 : new Rumour.Accused(new NodeId(name), incarnation, random.nextBoolean(), A);
     }
 
-    static MemberDescriptor record(String name, long bootId, long incarnation) {
-        return record(name, bootId, incarnation, "z");
+    static MemberDescriptor descriptor(String name, long bootId, long incarnation) {
+        return descriptor(name, bootId, incarnation, "z");
     }
 
-    static MemberDescriptor record(String name, long bootId, long incarnation, String zone) {
+    static MemberDescriptor descriptor(String name, long bootId, long incarnation, String zone) {
         return new MemberDescriptor(
                 new NodeId(name),
                 bootId,
                 incarnation,
-                MemberDescriptor.Standing.SERVING,
+                MemberDescriptor.ServingState.SERVING,
                 "127.0.0.1:7800",
                 "127.0.0.1:8080",
                 zone,

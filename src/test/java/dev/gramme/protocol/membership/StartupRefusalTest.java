@@ -43,12 +43,12 @@ class StartupRefusalTest {
 
     /** Refuses the process every quarter of a second, and returns whether it must stop at the end. */
     private String refusedFrom(long fromMillis, long toMillis, long bootId, boolean fatal) {
-        String verdict = "";
+        String decision = "";
         for (long millis = fromMillis; millis <= toMillis; millis += 250) {
             startupRefusal.handle(new Refusal(new NodeId("b"), bootId, fatal, "no"), nanos(millis));
-            verdict = startupRefusal.reasonToStop(false, nanos(toMillis));
+            decision = startupRefusal.reasonToStop(false, nanos(toMillis));
         }
-        return verdict;
+        return decision;
     }
 
     private static long nanos(long millis) {

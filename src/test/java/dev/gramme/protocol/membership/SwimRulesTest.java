@@ -29,7 +29,7 @@ class SwimRulesTest {
     private final List<String> refusals = new ArrayList<>();
     private final List<String> contacts = new ArrayList<>();
     private final Swim swim =
-            new Swim(MembershipTableTest.record("me", 1, 10), Timings.DEFAULT, 1, new RecordingEffects(), 0);
+            new Swim(MembershipTableTest.descriptor("me", 1, 10), Timings.DEFAULT, 1, new RecordingEffects(), 0);
     private long millis;
 
     private final class RecordingEffects implements MembershipEffects {
@@ -60,16 +60,16 @@ class SwimRulesTest {
         meet("a", 1, 5);
         run(1_200);
         hear(A, 1, new Rumour.Accused(new NodeId("me"), 12, true, B));
-        assertEquals(13, swim.localRecord().incarnation());
+        assertEquals(13, swim.localDescriptor().incarnation());
         sent.clear();
         run(100);
-        assertTrue(sentRumours().contains(new Rumour.Alive(swim.localRecord())));
+        assertTrue(sentRumours().contains(new Rumour.Alive(swim.localDescriptor())));
     }
 
     @Test
     void a_restarted_node_with_a_slow_clock_is_sent_its_earlier_record_at_its_new_address() {
         meet("a", 1, 5);
-        MemberDescriptor again = MembershipTableTest.record("a", 2, 3);
+        MemberDescriptor again = MembershipTableTest.descriptor("a", 2, 3);
         assertEquals(SenderKind.RIVAL, swim.introduce(again));
         run(5_000);
         assertEquals(List.of(again.bridge()), contacts);
@@ -99,7 +99,7 @@ class SwimRulesTest {
     void an_old_suspicion_of_this_node_needs_no_refutation() {
         meet("a", 1, 5);
         hear(A, 1, new Rumour.Accused(new NodeId("me"), 9, true, B));
-        assertEquals(10, swim.localRecord().incarnation());
+        assertEquals(10, swim.localDescriptor().incarnation());
     }
 
     @Test
@@ -114,7 +114,7 @@ class SwimRulesTest {
         swim.receive(A, new Message.Ping(77, gossip), gossip);
         Message.Ack ack = (Message.Ack) last(Message.Ack.class).message();
         assertTrue(
-                ack.gossip().rumours().contains(new Rumour.Alive(swim.localRecord())),
+                ack.gossip().rumours().contains(new Rumour.Alive(swim.localDescriptor())),
                 "the accuser has not heard the first refutation");
     }
 
@@ -207,15 +207,15 @@ class SwimRulesTest {
     void nodes_outside_the_ring_that_are_down_for_long_are_forgotten_permanently() {
         aIsDownForLong();
         swim.forget(A::equals);
-        assertTrue(swim.records().containsKey(A), "a member of the ring stays known for ever");
+        assertTrue(swim.descriptors().containsKey(A), "a member of the ring stays known for ever");
         millis += 2_000;
         swim.advanceTime(millis * MILLI);
         swim.forget(id -> false);
-        assertFalse(swim.records().containsKey(A));
-        hear(B, 1, new Rumour.Alive(MembershipTableTest.record("a", 1, 5)));
-        assertFalse(swim.records().containsKey(A));
-        hear(B, 1, new Rumour.Alive(MembershipTableTest.record("a", 2, 6)));
-        assertTrue(swim.records().containsKey(A), "a later run may join again");
+        assertFalse(swim.descriptors().containsKey(A));
+        hear(B, 1, new Rumour.Alive(MembershipTableTest.descriptor("a", 1, 5)));
+        assertFalse(swim.descriptors().containsKey(A));
+        hear(B, 1, new Rumour.Alive(MembershipTableTest.descriptor("a", 2, 6)));
+        assertTrue(swim.descriptors().containsKey(A), "a later run may join again");
     }
 
     @Test
@@ -225,33 +225,33 @@ class SwimRulesTest {
         millis += 2_000;
         swim.advanceTime(millis * MILLI);
         swim.forget(id -> false);
-        assertFalse(swim.records().containsKey(A));
-        assertEquals(SenderKind.MEMBER, swim.introduce(MembershipTableTest.record("a", 1, 5)));
+        assertFalse(swim.descriptors().containsKey(A));
+        assertEquals(SenderKind.MEMBER, swim.introduce(MembershipTableTest.descriptor("a", 1, 5)));
     }
 
     @Test
     void a_second_process_is_refused_if_the_first_answers_and_accepted_if_nobody_does() {
         meet("a", 1, 5);
-        MemberDescriptor second = MembershipTableTest.record("a", 2, 9);
+        MemberDescriptor second = MembershipTableTest.descriptor("a", 2, 9);
         sent.clear();
         assertEquals(SenderKind.RIVAL, swim.introduce(second));
         Message.Ping question = (Message.Ping) last(Message.Ping.class).message();
         swim.receive(A, new Message.Ack(question.sequence(), gossip(1)), gossip(1));
         assertEquals(List.of("a 2"), refusals);
-        assertEquals(1, swim.records().get(A).bootId());
+        assertEquals(1, swim.descriptors().get(A).bootId());
         assertEquals(SenderKind.RIVAL, swim.introduce(second));
         run(1_500);
-        assertEquals(2, swim.records().get(A).bootId());
+        assertEquals(2, swim.descriptors().get(A).bootId());
     }
 
     @Test
     void a_process_that_answers_at_the_known_address_is_the_member() {
         meet("a", 1, 5);
         sent.clear();
-        swim.introduce(MembershipTableTest.record("a", 2, 9));
+        swim.introduce(MembershipTableTest.descriptor("a", 2, 9));
         Message.Ping question = (Message.Ping) last(Message.Ping.class).message();
         swim.receive(A, new Message.Ack(question.sequence(), gossip(2)), gossip(2));
-        assertEquals(2, swim.records().get(A).bootId());
+        assertEquals(2, swim.descriptors().get(A).bootId());
         assertEquals(List.of(), refusals);
     }
 
@@ -281,17 +281,17 @@ class SwimRulesTest {
 
     @Test
     void impossible_records_are_not_accepted() {
-        assertEquals(Optional.empty(), CompatibilityCheck.objection(MembershipTableTest.record("a", 1, 5)));
+        assertEquals(Optional.empty(), CompatibilityCheck.rejection(MembershipTableTest.descriptor("a", 1, 5)));
         for (String address : List.of("", "nohost", "host:", "host:99999", "host:0", "a b:1", ":1", "::1:7", "[::1]")) {
             assertFalse(CompatibilityCheck.isAddress(address), address);
         }
         for (String address : List.of("host:1", "10.0.0.1:65535", "[::1]:7800", "n1.example.org:7800")) {
             assertTrue(CompatibilityCheck.isAddress(address), address);
         }
-        MemberDescriptor far = MembershipTableTest.record("a", 1, MemberDescriptor.MAX_INCARNATION);
+        MemberDescriptor far = MembershipTableTest.descriptor("a", 1, MemberDescriptor.MAX_INCARNATION);
         meet("b", 1, 5);
         hear(B, 1, new Rumour.Alive(far));
-        assertFalse(swim.records().containsKey(A));
+        assertFalse(swim.descriptors().containsKey(A));
     }
 
     @Test
@@ -301,12 +301,12 @@ class SwimRulesTest {
         NodeId me = new NodeId("me");
         for (long far : new long[] {MemberDescriptor.MAX_INCARNATION, MemberDescriptor.MAX_INCARNATION / 2}) {
             hear(B, 1, new Rumour.Accused(me, far, true, B), new Rumour.Accused(A, far, true, B));
-            hear(B, 1, new Rumour.Alive(MembershipTableTest.record("me", 7, far)));
+            hear(B, 1, new Rumour.Alive(MembershipTableTest.descriptor("me", 7, far)));
             assertEquals(
                     Optional.empty(),
-                    CompatibilityCheck.objection(swim.localRecord()),
+                    CompatibilityCheck.rejection(swim.localDescriptor()),
                     "it could say nothing any more that others believe");
-            assertEquals(10, swim.localRecord().incarnation());
+            assertEquals(10, swim.localDescriptor().incarnation());
             assertEquals(MemberStatus.ALIVE, swim.status(A));
         }
     }
@@ -356,30 +356,30 @@ class SwimRulesTest {
 
         swim.forget(id -> false);
 
-        assertTrue(swim.records().containsKey(A));
+        assertTrue(swim.descriptors().containsKey(A));
     }
 
     @ParameterizedTest
     @CsvSource({"here, DOWN", "there, SUSPECT"})
     void only_the_own_site_can_declare_a_neighbour_down(String siteOfAccuser, MemberStatus expected) {
         Swim inSite = new Swim(
-                MembershipTableTest.record("me", 1, 10, "here"),
+                MembershipTableTest.descriptor("me", 1, 10, "here"),
                 Timings.DEFAULT.withZoneRoundTrip(120),
                 1,
                 new RecordingEffects(),
                 0);
-        inSite.introduce(MembershipTableTest.record("a", 1, 5, "here"));
-        inSite.introduce(MembershipTableTest.record("b", 1, 5, siteOfAccuser));
-        Gossip verdict = new Gossip(1, 0, 0, 0, List.of(new Rumour.Accused(A, 5, true, B)));
+        inSite.introduce(MembershipTableTest.descriptor("a", 1, 5, "here"));
+        inSite.introduce(MembershipTableTest.descriptor("b", 1, 5, siteOfAccuser));
+        Gossip decision = new Gossip(1, 0, 0, 0, List.of(new Rumour.Accused(A, 5, true, B)));
 
-        inSite.receive(B, new Message.Rumours(verdict), verdict);
+        inSite.receive(B, new Message.Rumours(decision), decision);
 
         assertEquals(expected, inSite.status(A));
     }
 
     private void meet(String name, long bootId, long incarnation) {
         swim.advanceTime(millis * MILLI);
-        assertEquals(SenderKind.MEMBER, swim.introduce(MembershipTableTest.record(name, bootId, incarnation)));
+        assertEquals(SenderKind.MEMBER, swim.introduce(MembershipTableTest.descriptor(name, bootId, incarnation)));
     }
 
     private void hear(NodeId from, long bootId, Rumour... rumours) {

@@ -62,7 +62,7 @@ final class SwimWorld {
         Node(int number) {
             this.number = number;
             this.id = id(number);
-            this.swim = new Swim(record(number), conditions.timings(), random.nextLong(), this, 0);
+            this.swim = new Swim(descriptor(number), conditions.timings(), random.nextLong(), this, 0);
             this.stuckPhaseNanos = random.nextLong(1 + (conditions.stuckMillis() + conditions.freeMillis()) * MILLI);
         }
 
@@ -115,12 +115,12 @@ final class SwimWorld {
                 case Message.Rumours m -> m.gossip();
                 case Message.Sync m -> m.gossip();
                 case Message.CataloguePage m -> throw new AssertionError(m);
-                case Message.DiskMarks m -> throw new AssertionError(m);
+                case Message.DiskEpochs m -> throw new AssertionError(m);
                 case Message.Clock m -> throw new AssertionError(m);
                 case Message.PodPoll m -> throw new AssertionError(m);
                 case Message.EvictionPoll m -> throw new AssertionError(m);
                 case Message.StoragePoll m -> throw new AssertionError(m);
-                case Message.LastWords m -> throw new AssertionError(m);
+                case Message.FatalError m -> throw new AssertionError(m);
                 case Message.Refusal m -> throw new AssertionError(m);
             };
         }
@@ -190,7 +190,7 @@ final class SwimWorld {
         for (Node node : nodes) {
             for (Node other : nodes) {
                 if (node != other) {
-                    node.swim.introduce(other.swim.localRecord());
+                    node.swim.introduce(other.swim.localDescriptor());
                 }
                 node.swim.members().dissemination().forget(other.id);
             }
@@ -203,12 +203,12 @@ final class SwimWorld {
     }
 
     /** As long as a real record, with addresses, a zone and a version. */
-    static MemberDescriptor record(int number) {
+    static MemberDescriptor descriptor(int number) {
         return new MemberDescriptor(
                 id(number),
                 0x9E3779B97F4A7C15L * (number + 1),
                 1_800_000_000_000L,
-                MemberDescriptor.Standing.SERVING,
+                MemberDescriptor.ServingState.SERVING,
                 "10.1." + number / 256 + "." + number % 256 + ":7800",
                 "10.1." + number / 256 + "." + number % 256 + ":8080",
                 "zone-" + number % 3,

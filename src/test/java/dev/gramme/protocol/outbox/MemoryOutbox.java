@@ -14,8 +14,8 @@ public final class MemoryOutbox implements OutboxStore {
 
     private final TreeMap<Key, VersionSet> entries = new TreeMap<>();
 
-    public void apply(List<Mutation> record) {
-        for (Mutation mutation : record) {
+    public void apply(List<Mutation> logEntry) {
+        for (Mutation mutation : logEntry) {
             if (mutation instanceof Mutation.SetPendingUpdate set) {
                 entries.put(set.entry(), set.state());
             } else if (mutation instanceof Mutation.DropPendingUpdate drop) {

@@ -2,7 +2,7 @@ package dev.gramme.protocol.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
@@ -19,7 +19,7 @@ class ImportPositionTest {
     private static final List<Integer> KEYS = List.of(0, 1, 2, 3);
 
     /** Returns whether the table has the right state after each finished import. The value 0 stands for no item. */
-    private static boolean staysRight(long seed, String ignoredObjection) {
+    private static boolean staysRight(long seed, String ignoredRejection) {
         Random random = new Random(seed);
         int[][] history = new int[MOMENTS][];
         Arrays.setAll(history, moment -> random.ints(KEYS.size(), 0, 3).toArray());
@@ -29,20 +29,20 @@ class ImportPositionTest {
             int to = random.nextInt(1, MOMENTS);
             int from = random.nextInt(to);
             // An export says nothing of an item that exists at neither end of its window.
-            List<Integer> records = KEYS.stream()
+            List<Integer> entries = KEYS.stream()
                     .filter(key -> history[from][key] + history[to][key] > 0)
                     .filter(key ->
                             IntStream.range(from, to).anyMatch(moment -> history[moment][key] != history[to][key]))
                     .toList();
             ImportPosition.Export export = new ImportPosition.Export(
-                    from + "-" + to, "t", Instant.ofEpochSecond(from), Instant.ofEpochSecond(to), records.size());
-            String objection = Objection.toText(position.objectionTo(export));
-            if (objection.isEmpty() || objection.contains(ignoredObjection)) {
-                int start = (int) position.at(export).recordsDone();
-                int end = random.nextBoolean() ? records.size() : random.nextInt(start, records.size() + 1);
-                records.subList(start, end).forEach(key -> table[key] = history[to][key]);
+                    from + "-" + to, "t", Instant.ofEpochSecond(from), Instant.ofEpochSecond(to), entries.size());
+            String rejection = Rejection.toText(position.rejectionOf(export));
+            if (rejection.isEmpty() || rejection.contains(ignoredRejection)) {
+                int start = (int) position.at(export).entriesDone();
+                int end = random.nextBoolean() ? entries.size() : random.nextInt(start, entries.size() + 1);
+                entries.subList(start, end).forEach(key -> table[key] = history[to][key]);
                 position = new ImportPosition(export, end);
-                if (end == records.size() && !Arrays.equals(table, history[to])) {
+                if (end == entries.size() && !Arrays.equals(table, history[to])) {
                     return false;
                 }
             }
@@ -57,8 +57,8 @@ class ImportPositionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"gap", "overlaps", "already past", "unfinished"})
-    void each_objection_is_needed(String objection) {
-        assertThat(LongStream.range(0, 500)).anyMatch(seed -> !staysRight(seed, objection));
+    void each_objection_is_needed(String rejection) {
+        assertThat(LongStream.range(0, 500)).anyMatch(seed -> !staysRight(seed, rejection));
     }
 
     @Test
@@ -67,14 +67,14 @@ class ImportPositionTest {
         ImportPosition.Export foreign = new ImportPosition.Export("next", "other", Instant.EPOCH, Instant.MAX, 0);
         ImportPosition position = new ImportPosition(full, 0);
 
-        assertThat(ImportPosition.objectionToFirst(full, true)).isEmpty();
-        assertThat(Objection.toText(ImportPosition.objectionToFirst(full, false)))
+        assertThat(ImportPosition.rejectionOfFirst(full, true)).isEmpty();
+        assertThat(Rejection.toText(ImportPosition.rejectionOfFirst(full, false)))
                 .contains("has items");
-        assertThat(Objection.toText(ImportPosition.objectionToFirst(foreign, true)))
+        assertThat(Rejection.toText(ImportPosition.rejectionOfFirst(foreign, true)))
                 .contains("is incremental");
-        assertThat(Objection.toText(position.objectionTo(foreign))).contains("another table");
-        assertThat(Objection.toText(
-                        position.objectionTo(new ImportPosition.Export("again", "t", null, Instant.MAX, 0))))
+        assertThat(Rejection.toText(position.rejectionOf(foreign))).contains("another table");
+        assertThat(Rejection.toText(
+                        position.rejectionOf(new ImportPosition.Export("again", "t", null, Instant.MAX, 0))))
                 .contains("full export already");
     }
 }

@@ -21,7 +21,7 @@ import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.Value;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
@@ -222,7 +222,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
     }
 
     @Override
-    public void draft(BucketProperties drafted, BiConsumer<BucketProperties, Optional<Objection>> then) {
+    public void draft(BucketProperties drafted, BiConsumer<BucketProperties, Optional<Rejection>> then) {
         throw new AssertionError("drafts " + drafted);
     }
 

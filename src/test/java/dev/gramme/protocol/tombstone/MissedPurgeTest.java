@@ -58,9 +58,9 @@ class MissedPurgeTest {
 
         owner.hearsOfPurge(PurgeFence.of(7));
 
-        List<Mutation> record = store.records.getFirst();
-        assertEquals(minted, record.getLast());
-        assertEquals(new Mutation.QuarantinePartition(P, PurgeFence.of(7)), record.get(record.size() - 2));
+        List<Mutation> logEntry = store.records.getFirst();
+        assertEquals(minted, logEntry.getLast());
+        assertEquals(new Mutation.QuarantinePartition(P, PurgeFence.of(7)), logEntry.get(logEntry.size() - 2));
     }
 
     @Test
@@ -246,6 +246,6 @@ class MissedPurgeTest {
         owner.lastWriteFinished(true);
 
         owner.purge.handle(B, new PurgeRequest.Inquiry(1, P, PurgeFence.of(7)), owner.event());
-        assertEquals(new PurgeReply.Testimony(1, PurgeReply.Knowledge.MISSED), store.sent.getLast());
+        assertEquals(new PurgeReply.PurgeStatus(1, PurgeReply.Knowledge.MISSED), store.sent.getLast());
     }
 }

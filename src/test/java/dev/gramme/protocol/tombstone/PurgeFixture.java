@@ -165,7 +165,7 @@ final class PurgeFixture {
                             .filter(owner -> !down.contains(owner))
                             .forEach(owner -> purge.replied(
                                     owner,
-                                    new PurgeReply.Testimony(
+                                    new PurgeReply.PurgeStatus(
                                             inquiry.id(), knowledge.getOrDefault(owner, PurgeReply.Knowledge.PROMISED)),
                                     event()));
                     purge.eventEnded(event());

@@ -174,13 +174,13 @@ class PurgeRefusalsTest {
 
     @Test
     void a_witness_tells_how_much_it_knows_of_a_purge() {
-        assertThat(testimony()).isEqualTo(PurgeReply.Knowledge.NONE);
+        assertThat(purgeStatus()).isEqualTo(PurgeReply.Knowledge.NONE);
         store.holds = true;
-        assertThat(testimony()).isEqualTo(PurgeReply.Knowledge.MISSED);
+        assertThat(purgeStatus()).isEqualTo(PurgeReply.Knowledge.MISSED);
         promise();
-        assertThat(testimony()).isEqualTo(PurgeReply.Knowledge.PROMISED);
+        assertThat(purgeStatus()).isEqualTo(PurgeReply.Knowledge.PROMISED);
         commit();
-        assertThat(testimony()).isEqualTo(PurgeReply.Knowledge.CARRIED_OUT);
+        assertThat(purgeStatus()).isEqualTo(PurgeReply.Knowledge.CARRIED_OUT);
     }
 
     @Test
@@ -196,7 +196,7 @@ class PurgeRefusalsTest {
                 .owners(P)
                 .forEach(owner -> member.purge.replied(
                         owner,
-                        new PurgeReply.Testimony(inquiries.getFirst(), PurgeReply.Knowledge.CARRIED_OUT),
+                        new PurgeReply.PurgeStatus(inquiries.getFirst(), PurgeReply.Knowledge.CARRIED_OUT),
                         member.event()));
         member.purge.eventEnded(member.event());
 
@@ -223,9 +223,9 @@ class PurgeRefusalsTest {
                 .hasExactlyElementsOfTypes(Mutation.DropHint.class, Mutation.PromiseFence.class);
     }
 
-    private PurgeReply.Knowledge testimony() {
+    private PurgeReply.Knowledge purgeStatus() {
         member.purge.handle(LEADER, new PurgeRequest.Inquiry(2, P, FENCE), member.event());
-        return ((PurgeReply.Testimony) store.sent.getLast()).knowledge();
+        return ((PurgeReply.PurgeStatus) store.sent.getLast()).knowledge();
     }
 
     private void cause(Obstacle obstacle) {

@@ -29,7 +29,7 @@ class FailingStepsTest {
     private static final Key ANN = Key.of("bank", "ann");
     private static final Key BOB = Key.of("bank", "bob");
     private static final Bytes NAME = Bytes.utf8("t");
-    private static final Key RECORD = TransactionRecord.keyOf(NAME);
+    private static final Key RECORD = TransactionStatus.keyOf(NAME);
     private static final PutOutcome UNKNOWN = new PutOutcome.Indeterminate(1, 2, "lost");
     private static final PutOutcome REFUSED = new PutOutcome.Failed(Failure.UNAVAILABLE, "no majority");
     private static final PutOutcome CONFLICT = new PutOutcome.Failed(Failure.CONDITION_FAILED, "another ETag");
@@ -119,7 +119,7 @@ class FailingStepsTest {
 
     @Test
     void an_aborted_coordinator_does_not_take_the_decision_of_another_attempt_for_its_own() {
-        TransactionRecord refusal = TransactionRecord.decided(NAME, new Dot(9, 9), List.of(CONFLICT), List.of());
+        TransactionStatus refusal = TransactionStatus.decided(NAME, new Dot(9, 9), List.of(CONFLICT), List.of());
         before(Step.COMMIT, () -> nodes.apply(put(RECORD, refusal.encode(60_000, 0))));
         List<Transaction.Outcome> outcomes = run(1);
         nodes.pass(500);
@@ -286,7 +286,7 @@ class FailingStepsTest {
     void a_refusal_that_is_too_long_to_be_remembered_stays_a_refusal() {
         PutOutcome refusal = new PutOutcome.Failed(Failure.CONDITION_FAILED, "x".repeat(10_000));
 
-        assertThat(TransactionRecord.decided(NAME, new Dot(9, 9), List.of(refusal), List.of())
+        assertThat(TransactionStatus.decided(NAME, new Dot(9, 9), List.of(refusal), List.of())
                         .outcomes())
                 .containsExactly(new PutOutcome.Failed(Failure.CONDITION_FAILED, ""));
     }
@@ -344,7 +344,7 @@ class FailingStepsTest {
         if (put.content().tombstone()) {
             return Step.ABORT;
         }
-        return switch (TransactionRecord.stateOf(put.content())) {
+        return switch (TransactionStatus.stateOf(put.content())) {
             case OPEN -> Step.OPEN;
             case DECIDED -> Step.COMMIT;
             case ENDED -> Step.END;

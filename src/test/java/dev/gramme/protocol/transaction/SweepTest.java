@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SweepTest {
-    private static final Key RECORD = TransactionRecord.keyOf(Bytes.utf8("queued"));
+    private static final Key RECORD = TransactionStatus.keyOf(Bytes.utf8("queued"));
 
     @Test
     void an_open_transaction_without_locks_is_left_alone_until_the_default_deadline() {
@@ -36,7 +36,7 @@ class SweepTest {
                 new Version(
                         new Dot(7, 1),
                         1,
-                        TransactionRecord.open(Bytes.utf8("digest")).encode(0, 0)),
+                        TransactionStatus.open(Bytes.utf8("digest")).encode(0, 0)),
                 Bytes.EMPTY,
                 null,
                 Bytes.EMPTY);

@@ -121,7 +121,7 @@ final class TransactionNodes {
         PutOutcome outcome = decision.carryOut(command);
         states.put(key, decision.proposal(Ballot.NONE));
         if (lockAt(key) instanceof KeyLock lock && !lock.equals(before)) {
-            timeline.after(Sweep.PATIENCE_MILLIS * Timeline.MILLI, () -> sweep(key, lock));
+            timeline.after(Sweep.TIMEOUT_MILLIS * Timeline.MILLI, () -> sweep(key, lock));
         }
         if (outcome instanceof PutOutcome.Written written && written.returnedValue() != null) {
             shownBytes += written.returnedValue().value().size();

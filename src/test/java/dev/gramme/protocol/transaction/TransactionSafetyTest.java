@@ -68,7 +68,7 @@ class TransactionSafetyTest {
         nodes.pass(100);
         nodes.crash(1);
         nodes.fails = command -> false;
-        nodes.isUnreadable = TransactionRecord::isAt;
+        nodes.isUnreadable = TransactionStatus::isAt;
         nodes.pass(10_000);
         assertThat(nodes.unfinished()).containsAll(KEYS);
         nodes.isUnreadable = key -> false;

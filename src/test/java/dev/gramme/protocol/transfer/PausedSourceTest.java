@@ -6,8 +6,8 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.message.BulkRequest;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.message.FileRequest;
+import dev.gramme.protocol.replica.FileTransferStore;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The source of a bulk copy falls silent after 100 of 120 MiB. */
-class PausedSourceTest extends TransferFixture implements BulkStore {
+class PausedSourceTest extends TransferFixture implements FileTransferStore {
     private static final Bytes MEBIBYTE = Bytes.of(new byte[1 << 20]);
     private static final int PIECES = 120;
     private static final int PIECES_BEFORE_PAUSE = 100;
@@ -33,7 +33,7 @@ class PausedSourceTest extends TransferFixture implements BulkStore {
         fill();
         nodes.disks.values().forEach(disk -> disk.bulk = this);
         nodes.lost = flight -> {
-            if (flight.message() instanceof BulkRequest request && added.size() >= PIECES_BEFORE_PAUSE) {
+            if (flight.message() instanceof FileRequest request && added.size() >= PIECES_BEFORE_PAUSE) {
                 source = flight.to();
                 return request.partition() == copied;
             }

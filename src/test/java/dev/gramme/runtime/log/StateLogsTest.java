@@ -10,7 +10,7 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
-import dev.gramme.protocol.message.MemberDescriptor.Standing;
+import dev.gramme.protocol.message.MemberDescriptor.ServingState;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.runtime.metrics.DiskSpace;
 import dev.gramme.runtime.metrics.DiskSpeed;
@@ -63,9 +63,9 @@ class StateLogsTest {
                 .zipSatisfy(List.of(parts), (line, part) -> assertThat(line).contains(part));
     }
 
-    private void see(Ring ring, State state, Standing standing) {
+    private void see(Ring ring, State state, ServingState servingState) {
         MemberState other = new MemberState(
-                N2, "", 100, "", "", state, true, true, 0, 4, "", standing, "", 0, TransitionProgress.NONE, 4, 0);
+                N2, "", 100, "", "", state, true, true, 0, 4, "", servingState, "", 0, TransitionProgress.NONE, 4, 0);
         cluster.update(Topologies.settled(ring), List.of(other));
     }
 
@@ -73,16 +73,16 @@ class StateLogsTest {
     void a_member_goes_down_and_comes_back() {
         for (State state : List.of(
                 State.DOWN, State.UP, State.UP, State.SUSPECT, State.DOWN, State.SUSPECT, State.DOWN, State.UP)) {
-            see(two, state, Standing.SERVING);
+            see(two, state, ServingState.SERVING);
         }
         assertLogged("n2 is up", "n2 is not responding", "n2 is down", "n2 is back");
     }
 
     @Test
     void a_member_that_restarts_or_has_left_is_not_down() {
-        see(two, State.UP, Standing.SERVING);
-        see(two, State.DOWN, Standing.LEAVING_FOR_RESTART);
-        see(Claim.change(two, List.of(new RingMember(N1, "", 100))), State.DOWN, Standing.SERVING);
+        see(two, State.UP, ServingState.SERVING);
+        see(two, State.DOWN, ServingState.LEAVING_FOR_RESTART);
+        see(Claim.change(two, List.of(new RingMember(N1, "", 100))), State.DOWN, ServingState.SERVING);
         assertLogged("n2 is up", "n2 is restarting", "ring 2 is settled", "n2 has left the ring");
     }
 

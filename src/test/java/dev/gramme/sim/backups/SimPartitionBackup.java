@@ -91,7 +91,7 @@ final class SimPartitionBackup {
                 read.failed(owner);
                 readRoots();
             } else if (reply.root() instanceof Long root) {
-                read.answered(owner, root, reply.copy());
+                read.answered(owner, root, reply.condition());
                 readRoots();
             } else {
                 readRoot(owner);
@@ -112,7 +112,7 @@ final class SimPartitionBackup {
     /** If the owner fails, the increment begins again without it. */
     private void askOwner(NodeId owner, BackupRequest request, Consumer<BackupReply> then) {
         ask(owner, request, reply -> {
-            if (reply == null || read.hasWorsened(owner, reply.copy())) {
+            if (reply == null || read.hasWorsened(owner, reply.condition())) {
                 read.failed(owner);
                 readChanges();
             } else {

@@ -100,8 +100,8 @@ class ChangesDelayTest {
 
     private static boolean isForStream(Effect effect) {
         return effect instanceof DataEffect.Send(NodeId to, ShardMessage.Changed notices, long deadline)
-                || (effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> record)
-                        && record.stream().anyMatch(Mutation.SetPendingUpdate.class::isInstance));
+                || (effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> logEntry)
+                        && logEntry.stream().anyMatch(Mutation.SetPendingUpdate.class::isInstance));
     }
 
     /** On a busy machine, messages and fsyncs wait for a core. Their times here are means of exponential ones. */

@@ -215,16 +215,16 @@ class DepartingOwnersTest {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> changed = new ArrayList<>();
             for (Effect effect : effects) {
-                if (effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> record)) {
-                    boolean omitsNotices = isMutant && isCoveredByRule(cause, record);
+                if (effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> logEntry)) {
+                    boolean omitsNotices = isMutant && isCoveredByRule(cause, logEntry);
                     if (omitsNotices
                             && kind != Case.WRITTEN_DURING_THE_CHANGE
-                            && record.stream().anyMatch(Mutation.SetPendingUpdate.class::isInstance)) {
+                            && logEntry.stream().anyMatch(Mutation.SetPendingUpdate.class::isInstance)) {
                         silenced.add(self);
                     }
                     changed.add(new DataEffect.Persist(
                             writeId,
-                            record.stream()
+                            logEntry.stream()
                                     .map(each -> stored(each, omitsNotices))
                                     .toList()));
                 } else if (!(silenced.contains(self)
@@ -236,13 +236,13 @@ class DepartingOwnersTest {
             return changed;
         }
 
-        private boolean isCoveredByRule(Event cause, List<Mutation> record) {
+        private boolean isCoveredByRule(Event cause, List<Mutation> logEntry) {
             return switch (kind) {
                 case WRITTEN_DURING_THE_CHANGE -> true;
                 case COPIED_FROM_A_FURTHER_SOURCE ->
                     cause instanceof DataEvent.Received(NodeId from, Message.StatesPage page);
                 case HINTED_FOR_FORMER_OWNERS ->
-                    record.stream()
+                    logEntry.stream()
                             .anyMatch(each -> each instanceof Mutation.DropHint drop
                                     && drop.key().bucket().equals(BUCKET));
             };

@@ -152,8 +152,8 @@ public final class MissedBuckets {
                 new AbsentMembers(answers.getFirst().others(), informed().view());
         BucketProperties before =
                 BucketProperties.defaults(Bucket.LATE_STRONG, cluster.scenario().replicas());
-        return absent.objectionToStrong(before).isEmpty()
-                && absent.objectionToStream(before).isEmpty();
+        return absent.rejectionOfStrong(before).isEmpty()
+                && absent.rejectionOfStream(before).isEmpty();
     }
 
     private void writeAlone(Key key) {

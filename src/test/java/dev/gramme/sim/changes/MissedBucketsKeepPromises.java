@@ -11,7 +11,7 @@ import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.message.Shard;
-import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.protocol.replica.UnorderedWrites;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
@@ -95,7 +95,7 @@ public final class MissedBucketsKeepPromises {
         Excuse ofOneCopy = history.losses().excuseForMissing(1, beganNanos, Long.MAX_VALUE, Long.MAX_VALUE);
         Excuse ofVotes = history.losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null;
         writtenAlone.forEach((dot, key) -> {
-            Key copy = StrayWrites.keyOfCopy(key, dot, cluster.rings().settled());
+            Key copy = UnorderedWrites.keyOfCopy(key, dot, cluster.rings().settled());
             if (isBroken(published.contains(dot) || !storedDots(copy).isEmpty(), ofOneCopy)) {
                 add("the write " + dot + " to " + key + " is neither in the stream nor saved");
             }

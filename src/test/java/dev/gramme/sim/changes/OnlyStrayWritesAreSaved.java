@@ -2,7 +2,7 @@ package dev.gramme.sim.changes;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
-import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.protocol.replica.UnorderedWrites;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
@@ -42,7 +42,7 @@ public final class OnlyStrayWritesAreSaved {
                     ? Excuse.OLDER_MEMBER
                     : excuseForLoss(delete, cluster.bucketQuorum());
             if (isBroken(!isSaved(delete), excuse)) {
-                findings.add("a deleted value is in " + StrayWrites.BUCKET + ": " + delete);
+                findings.add("a deleted value is in " + UnorderedWrites.BUCKET + ": " + delete);
             }
         }
         for (Acknowledged stray : strays) {
@@ -56,13 +56,13 @@ public final class OnlyStrayWritesAreSaved {
     }
 
     private boolean isSaved(Acknowledged write) {
-        return !cluster.mergedState(StrayWrites.keyOfCopy(
+        return !cluster.mergedState(UnorderedWrites.keyOfCopy(
                         write.key, write.value, cluster.rings().settled()))
                 .isEmpty();
     }
 
     private @Nullable Excuse excuseForLoss(Acknowledged write, int copies) {
-        Key copy = StrayWrites.keyOfCopy(write.key, write.value, cluster.rings().settled());
+        Key copy = UnorderedWrites.keyOfCopy(write.key, write.value, cluster.rings().settled());
         return cluster.history()
                 .losses()
                 .excuseForMissing(

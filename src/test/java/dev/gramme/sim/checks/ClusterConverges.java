@@ -182,7 +182,7 @@ public final class ClusterConverges {
                     state.context(),
                     state.siblings(),
                     state.replaced(),
-                    new Register(Ballot.NONE, Ballot.NONE, old.requests(), old.lock(), old.changes(), old.plainPast()));
+                    new Register(Ballot.NONE, Ballot.NONE, old.requests(), old.lock(), old.changes(), old.preConsensusHistory()));
         });
         return compared;
     }

@@ -18,7 +18,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.index.IndexCursor;
 import dev.gramme.protocol.index.IndexQuery;
-import dev.gramme.protocol.index.PassMarks;
+import dev.gramme.protocol.index.PassMarkers;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.SimStore;
@@ -141,9 +141,9 @@ public final class IndexesEqualTheirValues {
     }
 
     private void checkBuilt(String hidden, List<String> remaining) {
-        PassMarks marks = new PassMarks(cluster.partitions());
+        PassMarkers markers = new PassMarkers(cluster.partitions());
         for (int partition = 0; partition < cluster.partitions(); partition++) {
-            if (cluster.mergedState(marks.of(hidden, partition)).values().isEmpty()) {
+            if (cluster.mergedState(markers.of(hidden, partition)).values().isEmpty()) {
                 remaining.add(hidden + " is not built in partition " + partition);
             }
         }

@@ -105,8 +105,8 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
                 }
             }
         };
-        long patienceNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
-        cluster.timeline().after(patienceNanos, () -> end.accept("no answer"));
+        long timeoutNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
+        cluster.timeline().after(timeoutNanos, () -> end.accept("no answer"));
         return outcome -> {
             end.accept(outcome);
             answer.accept(outcome);

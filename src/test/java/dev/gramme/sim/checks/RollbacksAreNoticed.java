@@ -1,7 +1,7 @@
 package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.DiskMark;
+import dev.gramme.protocol.message.DiskEpoch;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
@@ -62,7 +62,7 @@ public final class RollbacksAreNoticed extends LiveChecker {
         if (message instanceof Message.ReplicaGet get && get.ring() != 0 && awaitsVerdict(to)) {
             strictReads.add(new Request(from, to, get.id()));
         }
-        if (message instanceof Message.DiskMarks marks && awaitsVerdict(to) && hasForgottenJoiner(from, to, marks)) {
+        if (message instanceof Message.DiskEpochs epochs && awaitsVerdict(to) && hasForgottenJoiner(from, to, epochs)) {
             unnoticed.put(to, Witnesses.UNCERTAIN);
         }
         if (awaitsVerdict(from) && reliesOnDisk(from, to, message)) {
@@ -71,9 +71,9 @@ public final class RollbacksAreNoticed extends LiveChecker {
     }
 
     /** A member drops the mark of a node whose join is superseded, and is no witness when that node joins again. */
-    private boolean hasForgottenJoiner(NodeId from, NodeId to, Message.DiskMarks marks) {
+    private boolean hasForgottenJoiner(NodeId from, NodeId to, Message.DiskEpochs epochs) {
         Set<NodeId> members = cluster.rings().settled().members().keySet();
-        return marks.remembered().equals(DiskMark.NONE)
+        return epochs.remembered().equals(DiskEpoch.NONE)
                 && members.contains(from)
                 && !members.contains(to)
                 && !to.equals(cluster.rings().settled().evicted());

@@ -40,7 +40,7 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
     private static final Effect OUTDATED_ANSWER = new DataEffect.Observed(MetricEvent.OUTDATED_ANSWER_PASSED_OVER, 1);
 
     /** As the manual promises. */
-    private static final int PATIENCE_MILLIS = 400;
+    private static final int TIMEOUT_MILLIS = 400;
 
     /**
      * @param lateNanos when the reader may give up on silent owners, by its own clock
@@ -98,7 +98,7 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
             able.removeIf(owner -> !view.isReadable(owner));
             int r = options.r() == 0 ? Math.min(2, cluster.bucketQuorum()) : options.r();
             long lateNanos =
-                    reader.now().nanos() + Math.min(PATIENCE_MILLIS, options.timeoutMillis() / 2) * Timeline.MILLI;
+                    reader.now().nanos() + Math.min(TIMEOUT_MILLIS, options.timeoutMillis() / 2) * Timeline.MILLI;
             return new Pending(copies, r, lateNanos, able, new TreeSet<>(Set.of(reader.id())));
         }
 

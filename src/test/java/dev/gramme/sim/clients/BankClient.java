@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class BankClient {
     private static final int ACCOUNTS = 5;
     private static final int TIMEOUT_MILLIS = 4_000;
-    private static final long PATIENCE_NANOS = 4_500 * Timeline.MILLI;
+    private static final long TIMEOUT_NANOS = 4_500 * Timeline.MILLI;
     private static final long DAY_MILLIS = 86_400_000;
     private static final int LEASE_MILLIS = 100;
     private static final int MAX_FINAL_ATTEMPTS = 20;
@@ -118,7 +118,7 @@ public final class BankClient {
         List<NodeProcess> serving = cluster.serving().stream()
                 .filter(process -> cluster.node(process.node()).buckets().containsKey(Bucket.STRONG))
                 .toList();
-        new ReplyOrTimeout<>(timeline, PATIENCE_NANOS, then).run(reply -> {
+        new ReplyOrTimeout<>(timeline, TIMEOUT_NANOS, then).run(reply -> {
             if (!serving.isEmpty()) {
                 NodeProcess process = random.pick(serving);
                 cluster.node(process.node()).run(process, () -> request.accept(process, reply));

@@ -113,7 +113,7 @@ public final class HedgingClient {
             } else if (outcome instanceof GetOutcome.Read read
                     && command.options()
                             .attempt()
-                            .objection(read.versions(), policy, window, read.atMillis())
+                            .rejection(read.versions(), policy, window, read.atMillis())
                             .isEmpty()) {
                 PutCommand replacing = command.replacing(read.versions(), window);
                 write.sees(cluster.history().pastOf(replacing));

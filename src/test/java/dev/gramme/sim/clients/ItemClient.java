@@ -54,7 +54,7 @@ public final class ItemClient {
     /** Makes an item too large for the results that its key keeps. */
     private static final Value PADDING = new Value.Text("x".repeat(4_200));
 
-    private static final long PATIENCE_NANOS = 3 * Timeline.SECOND;
+    private static final long TIMEOUT_NANOS = 3 * Timeline.SECOND;
 
     /** Attempts begin within this time, so that no delete is purged between them. */
     private static final long RETRY_NANOS = 3 * Timeline.SECOND;
@@ -216,7 +216,7 @@ public final class ItemClient {
         Returned returned = call.write().shown().returned();
         AwaitedResult awaited = new AwaitedResult(cluster);
         operation.sent();
-        new ReplyOrTimeout<Answer>(timeline, PATIENCE_NANOS, answer -> {
+        new ReplyOrTimeout<Answer>(timeline, TIMEOUT_NANOS, answer -> {
                     Result result = answer == null ? Result.UNKNOWN : answer.result;
                     if (answer != null && isAlone && !hasOlderOwners && returned != Returned.NONE) {
                         awaited.answered(answer.outcome, process, call.key(), operation);

@@ -31,9 +31,9 @@ record JavaClientWrite(
     private static final double OVERLOADED_SHARE = 0.4;
 
     void run(Consumer<StrongOperation.Result> then) {
-        long patienceNanos = attempts.patienceNanos(timeline.nowNanos());
+        long timeoutNanos = attempts.patienceNanos(timeline.nowNanos());
         List<NodeProcess> nodes = serving.get();
-        if (patienceNanos == 0 || nodes.isEmpty()) {
+        if (timeoutNanos == 0 || nodes.isEmpty()) {
             then.accept(result());
             return;
         }
@@ -56,7 +56,7 @@ record JavaClientWrite(
         }
         new ReplyOrTimeout<PutOutcome>(
                         timeline,
-                        patienceNanos,
+                        timeoutNanos,
                         outcome -> next.accept(ended(node, random.chance(LOST_RESPONSE_SHARE) ? null : outcome)))
                 .run(reply -> nodes.get(names.indexOf(node)).put(command, reply));
     }

@@ -79,7 +79,7 @@ public final class StrongClient {
     private final String name;
     private final RequestOptions options;
     private final long thinkNanos;
-    private final int patienceMillis;
+    private final int timeoutMillis;
     /** Requests then have the longest timeout, but the client gives up early and avoids a paused node. */
     private final boolean hasLongPauses;
 
@@ -95,10 +95,10 @@ public final class StrongClient {
         this.random = cluster.random().fork(name);
         this.lister = new StrongLister(cluster, name);
         this.thinkNanos = thinkNanos;
-        this.patienceMillis = random.chance(0.5) ? 700 : LONG_TIMEOUT_MILLIS;
+        this.timeoutMillis = random.chance(0.5) ? 700 : LONG_TIMEOUT_MILLIS;
         this.hasLongPauses = cluster.scenario().has(Fault.LONG_PAUSE);
         this.options = RequestOptions.DEFAULT.withTimeoutMillis(
-                hasLongPauses ? RequestOptions.MAX_TIMEOUT_MILLIS : patienceMillis);
+                hasLongPauses ? RequestOptions.MAX_TIMEOUT_MILLIS : timeoutMillis);
     }
 
     /** Returns the clients of a simulation. */
@@ -162,7 +162,7 @@ public final class StrongClient {
         int dice = random.below(isHot ? 20 : 26);
         StrongOperation.Kind put = random.chance(0.1) ? StrongOperation.Kind.PUT_BRIEF : StrongOperation.Kind.PUT;
         if (dice < 6 && lister.takesTurn()) {
-            lister.list(process, key, options, patienceNanos(), this::begin);
+            lister.list(process, key, options, timeoutNanos(), this::begin);
         } else if (dice < 6) {
             read(process, key);
         } else if (dice < 8) {
@@ -217,7 +217,7 @@ public final class StrongClient {
         StrongOperation read = record(key, StrongOperation.Kind.READ, StrongOperation.Condition.NONE);
         long askedNanos = timeline.nowNanos();
         read.sent();
-        new ReplyOrTimeout<GetOutcome>(timeline, patienceNanos(), outcome -> {
+        new ReplyOrTimeout<GetOutcome>(timeline, timeoutNanos(), outcome -> {
                     if (outcome instanceof GetOutcome.Read found) {
                         Version version = StrongKeyMachine.versionOf(found.visible());
                         read.answered(
@@ -297,7 +297,7 @@ public final class StrongClient {
     private void attempt(NodeProcess process, StrongOperation write, PutCommand command, int number, long untilNanos) {
         long askedNanos = timeline.nowNanos();
         write.sent();
-        new ReplyOrTimeout<PutOutcome>(timeline, patienceNanos(), outcome -> {
+        new ReplyOrTimeout<PutOutcome>(timeline, timeoutNanos(), outcome -> {
                     StrongOperation.Result result = resultOf(outcome);
                     Set<String> shown = outcome instanceof PutOutcome.Written written && written.returnedValue() != null
                             ? learn(command.key(), written.dot(), written.returnedValue())
@@ -325,8 +325,8 @@ public final class StrongClient {
         }
     }
 
-    private long patienceNanos() {
-        return (patienceMillis + 1_000) * Timeline.MILLI;
+    private long timeoutNanos() {
+        return (timeoutMillis + 1_000) * Timeline.MILLI;
     }
 
     private static StrongOperation.Result resultOf(@Nullable PutOutcome outcome) {
@@ -372,7 +372,7 @@ public final class StrongClient {
             boolean isDecided,
             @Nullable Object outcome,
             long askedNanos) {
-        if (patienceMillis != LONG_TIMEOUT_MILLIS || window.isLate(operation)) {
+        if (timeoutMillis != LONG_TIMEOUT_MILLIS || window.isLate(operation)) {
             cluster.strongMajorities()
                     .excused(window.isLate(operation) ? Excuse.MESSAGE_LOST : Excuse.DEADLINE_TOO_SHORT);
         } else if (isDecided) {

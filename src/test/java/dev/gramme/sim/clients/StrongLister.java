@@ -34,7 +34,7 @@ final class StrongLister {
         return random.chance(0.4);
     }
 
-    void list(NodeProcess process, Key key, RequestOptions options, long patienceNanos, Runnable then) {
+    void list(NodeProcess process, Key key, RequestOptions options, long timeoutNanos, Runnable then) {
         ListCommand.Keys first = new ListCommand.Keys(
                 cluster.partitionOf(key), rangeNear(key), 1 + random.below(3), random.chance(0.4), options);
         ListCommand command = !first.range().isOfOneKey() && random.chance(0.2)
@@ -56,7 +56,7 @@ final class StrongLister {
                         (ListOutcome.Keys) page),
                 StrongLister::namesIn,
                 cluster.history());
-        new ReplyOrTimeout<ListOutcome>(timeline, patienceNanos, outcome -> {
+        new ReplyOrTimeout<ListOutcome>(timeline, timeoutNanos, outcome -> {
                     if (outcome instanceof ListOutcome.Keys) {
                         record.accept(first.partition(), outcome);
                     } else if (outcome instanceof ListOutcome.Survey survey) {

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  */
 public final class UndecidedWrites {
     private static final RequestOptions OPTIONS = RequestOptions.DEFAULT.withTimeoutMillis(500);
-    private static final long PATIENCE_NANOS = Timeline.SECOND;
+    private static final long TIMEOUT_NANOS = Timeline.SECOND;
 
     private final SimCluster cluster;
     private final Timeline timeline;
@@ -92,7 +92,7 @@ public final class UndecidedWrites {
                 key,
                 random.pick(owners),
                 (to, request) -> !(request instanceof Message.ReplicaPut),
-                at -> lister.list(at, key, OPTIONS, PATIENCE_NANOS, this::next));
+                at -> lister.list(at, key, OPTIONS, TIMEOUT_NANOS, this::next));
         addStep(key, random.pick(otherMajority), (to, request) -> otherMajority.contains(to), at -> get(at, key));
         next();
     }
@@ -122,7 +122,7 @@ public final class UndecidedWrites {
                 : Content.value(Bytes.utf8("{\"count\":1,\"names\":[\"" + write.name() + "\"]}"), "application/json");
         PutCommand command = new PutCommand(
                 key, CausalContext.EMPTY, 0, content.withIdempotencyKey(Bytes.utf8(write.name())), OPTIONS);
-        new ReplyOrTimeout<PutOutcome>(timeline, PATIENCE_NANOS, outcome -> {
+        new ReplyOrTimeout<PutOutcome>(timeline, TIMEOUT_NANOS, outcome -> {
                     write.answered(
                             outcome instanceof PutOutcome.Written
                                     ? StrongOperation.Result.DONE
@@ -138,7 +138,7 @@ public final class UndecidedWrites {
 
     private void get(NodeProcess process, Key key) {
         StrongOperation get = sent(key, StrongOperation.Kind.READ);
-        new ReplyOrTimeout<GetOutcome>(timeline, PATIENCE_NANOS, outcome -> {
+        new ReplyOrTimeout<GetOutcome>(timeline, TIMEOUT_NANOS, outcome -> {
                     if (outcome instanceof GetOutcome.Read read) {
                         get.answered(StrongOperation.Result.DONE, StrongLister.namesIn(read), timeline.nowNanos());
                     }

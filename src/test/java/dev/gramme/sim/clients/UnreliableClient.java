@@ -68,7 +68,7 @@ public final class UnreliableClient implements LocalClient, Transactions.Node {
     private void sendOrStall(Consumer<Now> send) {
         if (!node.cluster().measuresLatencies() && random.chance(STALLED_SHARE)) {
             stalled++;
-            after(Sweep.PATIENCE_MILLIS + random.below(900), send.andThen(now -> stalled--));
+            after(Sweep.TIMEOUT_MILLIS + random.below(900), send.andThen(now -> stalled--));
         } else {
             send.accept(node.now());
         }

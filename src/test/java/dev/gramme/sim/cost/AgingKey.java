@@ -30,7 +30,7 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.history.Bucket;
-import dev.gramme.storage.log.LogRecord;
+import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.log.MutationCodec;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -72,7 +72,7 @@ final class AgingKey {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
                 if (isCounting && effect instanceof DataEffect.Persist persist) {
-                    bytes += MutationCodec.encode(LogRecord.of(persist.mutations()))
+                    bytes += MutationCodec.encode(LogEntry.of(persist.mutations()))
                             .size();
                 }
             }

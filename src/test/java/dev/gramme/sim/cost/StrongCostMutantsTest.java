@@ -23,10 +23,10 @@ class StrongCostMutantsTest {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> record)
+                    .map(effect -> effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> logEntry)
                             ? new DataEffect.Persist(
                                     writeId,
-                                    record.stream().map(LogsWholeStates::whole).toList())
+                                    logEntry.stream().map(LogsWholeStates::whole).toList())
                             : effect)
                     .toList();
         }

@@ -9,7 +9,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.UnreadableException;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Randomness;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Bulk copies between simulated disks, with one key in each piece. Every partition with a key counts as large. */
-public final class SimBulkStore implements BulkStore {
+public final class SimBulkStore implements FileTransferStore {
     private final SimNode node;
     private final Randomness random;
     private final Set<Integer> installing = new HashSet<>();

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.controlplane.automatic.LastAttempt;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
@@ -46,8 +46,8 @@ public final class SimDisk {
     private DiskContents durable = new DiskContents();
     private DiskContents visible = new DiskContents();
     private DiskContents snapshot = new DiskContents();
-    private SavedMarks marks = SavedMarks.NONE;
-    private SavedMarks snapshotMarks = SavedMarks.NONE;
+    private SavedDiskEpochs epochs = SavedDiskEpochs.NONE;
+    private SavedDiskEpochs snapshotMarks = SavedDiskEpochs.NONE;
     private Optional<LastAttempt> attempt = Optional.empty();
     private long fsyncs;
     private final QuickEvents quickEvents = new QuickEvents();
@@ -210,13 +210,13 @@ public final class SimDisk {
     public void free() {
         full = false;
         knownFull = false;
-        inThisRun(CHECKPOINT_NANOS, this::checkpoint);
+        inThisBoot(CHECKPOINT_NANOS, this::checkpoint);
     }
 
     /** Writes the refused records to the disk once there is space again. The node is not told. */
     private void checkpoint() {
         if (full || !unsynced.isEmpty()) {
-            inThisRun(CHECKPOINT_NANOS, this::checkpoint);
+            inThisBoot(CHECKPOINT_NANOS, this::checkpoint);
         } else {
             durable = visible.copy();
             refusedHints.clear();
@@ -319,14 +319,14 @@ public final class SimDisk {
             }
             return false;
         }
-        boolean acknowledgesEarly = (intervalNanos > 0 && !Mutation.mustBeForced(mutations)) || acknowledgesBeforeFsync;
+        boolean acknowledgesEarly = (intervalNanos > 0 && !Mutation.mustBeFsynced(mutations)) || acknowledgesBeforeFsync;
         unsynced.add(new Appended(mutations, acknowledgesEarly ? () -> {} : durable, broken));
         if (acknowledgesEarly) {
-            inThisRun(UNSYNCED_ACKNOWLEDGEMENT_NANOS, durable);
+            inThisBoot(UNSYNCED_ACKNOWLEDGEMENT_NANOS, durable);
         }
         if (!fsyncing) {
             fsyncing = true;
-            inThisRun(intervalNanos, this::fsync);
+            inThisBoot(intervalNanos, this::fsync);
         }
         return true;
     }
@@ -360,7 +360,7 @@ public final class SimDisk {
         writtenBytes += bytes;
         long nanos = fsyncNanos(random) + (bytes == 0 ? 0 : bytes * Timeline.SECOND / bytesPerSecond);
         takes(nanos);
-        inThisRun(nanos, () -> {
+        inThisBoot(nanos, () -> {
             List<Appended> batch = new ArrayList<>();
             for (int i = 0; i < covered; i++) {
                 batch.add(unsynced.remove());
@@ -375,7 +375,7 @@ public final class SimDisk {
             fsyncs++;
             batch.forEach(a -> a.durable().run());
             if (fsyncing) {
-                inThisRun(intervalNanos, this::fsync);
+                inThisBoot(intervalNanos, this::fsync);
             }
         });
     }
@@ -408,7 +408,7 @@ public final class SimDisk {
 
     /** Replaces the disk by an empty one. */
     public void wipe() {
-        marks = SavedMarks.NONE;
+        epochs = SavedDiskEpochs.NONE;
         attempt = Optional.empty();
         durable = new DiskContents();
         corruptStates.clear();
@@ -418,7 +418,7 @@ public final class SimDisk {
 
     /** Copies the durable data for {@link #rollBack}. */
     public void takeSnapshot() {
-        snapshotMarks = marks;
+        snapshotMarks = epochs;
         snapshot = durable.copy();
         snapshotIncompletePartitions = incompletePartitions.copy();
     }
@@ -430,7 +430,7 @@ public final class SimDisk {
 
     /** Replaces the data by the last snapshot. */
     public void rollBack() {
-        marks = snapshotMarks;
+        epochs = snapshotMarks;
         durable = snapshot.copy();
         corruptStates.clear();
         incompletePartitions = snapshotIncompletePartitions.copy();
@@ -441,18 +441,18 @@ public final class SimDisk {
         return fsyncs;
     }
 
-    public SavedMarks marksOfSnapshot() {
+    public SavedDiskEpochs marksOfSnapshot() {
         return snapshotMarks;
     }
 
-    public SavedMarks marks() {
-        return marks;
+    public SavedDiskEpochs epochs() {
+        return epochs;
     }
 
     /** @param done receives whether the marks are durable; never runs if the process ends first */
-    public void saveMarks(SavedMarks next, Consumer<Boolean> done) {
-        inThisRun(fsyncNanos(random), () -> {
-            marks = full ? marks : next;
+    public void saveMarks(SavedDiskEpochs next, Consumer<Boolean> done) {
+        inThisBoot(fsyncNanos(random), () -> {
+            epochs = full ? epochs : next;
             done.accept(!full);
         });
     }
@@ -463,16 +463,16 @@ public final class SimDisk {
 
     /** The write is lost if the disk is full, or the process ends within a millisecond. */
     public void saveAttempt(LastAttempt next) {
-        inThisRun(Timeline.MILLI, () -> attempt = full ? attempt : Optional.of(next));
+        inThisBoot(Timeline.MILLI, () -> attempt = full ? attempt : Optional.of(next));
     }
 
     /** Returns an action that gives a disk what is durable here now. */
     public Consumer<SimDisk> image() {
         DiskContents contents = durable.copy();
         SimIncompletePartitions incomplete = incompletePartitions.copy();
-        SavedMarks saved = marks;
+        SavedDiskEpochs saved = epochs;
         return disk -> {
-            disk.marks = saved;
+            disk.epochs = saved;
             disk.durable = contents.copy();
             disk.incompletePartitions = incomplete.copy();
             disk.reopen();
@@ -504,7 +504,7 @@ public final class SimDisk {
         dataLossListener.accept(before);
     }
 
-    private void inThisRun(long delayNanos, Runnable action) {
+    private void inThisBoot(long delayNanos, Runnable action) {
         int now = bootId;
         timeline.after(delayNanos, () -> {
             if (bootId == now) {

@@ -3,7 +3,7 @@ package dev.gramme.sim.disk;
 import dev.gramme.model.version.ActorLine;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
-import dev.gramme.protocol.controlplane.ActorFate;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.sim.engine.Randomness;
 import org.jspecify.annotations.Nullable;
@@ -87,7 +87,7 @@ public final class SimDotSource implements DotSource {
 
     /** Stops cleanly, at this time of day. */
     public void close(long wallMillis) {
-        settle(ActorFate.RENEW);
+        settle(ActorReuse.RENEW);
         closedMillis = wallMillis;
     }
 
@@ -108,10 +108,10 @@ public final class SimDotSource implements DotSource {
         return copy;
     }
 
-    public void settle(ActorFate fate) {
+    public void settle(ActorReuse actorReuse) {
         if (suspended != null) {
             resume();
-            fate.skippedCounters(stoppedMicros).ifPresentOrElse(actor::skip, this::renewActor);
+            actorReuse.skippedCounters(stoppedMicros).ifPresentOrElse(actor::skip, this::renewActor);
         }
     }
 

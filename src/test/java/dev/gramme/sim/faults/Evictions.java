@@ -33,7 +33,7 @@ public final class Evictions {
     public static final Duration PERIOD = Duration.ofSeconds(2);
 
     private static final long POLL_NANOS = 10 * Timeline.MILLI;
-    private static final long PATIENCE_NANOS = 12 * Timeline.SECOND;
+    private static final long TIMEOUT_NANOS = 12 * Timeline.SECOND;
     private static final Predicate<Topology> IS_EVICTED =
             topology -> topology.settled().evicted() != null;
 
@@ -90,7 +90,7 @@ public final class Evictions {
         later(dice.between(200, 1_000), this::takeAway);
         Predicate<Topology> headStart =
                 dice.pick(List.of(topology -> true, Topology::transferring, IS_EVICTED, IS_EVICTED));
-        long deadlineNanos = timeline.nowNanos() + PATIENCE_NANOS;
+        long deadlineNanos = timeline.nowNanos() + TIMEOUT_NANOS;
         while (areSupported(cluster) && !hasHappened(headStart, deadlineNanos)) {
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
         }
@@ -113,7 +113,7 @@ public final class Evictions {
             evict(node.id(), () -> !cluster.network().splits().contains(split));
         }
         Runnable back = () -> bringBack(node, split);
-        long deadlineNanos = timeline.nowNanos() + PATIENCE_NANOS;
+        long deadlineNanos = timeline.nowNanos() + TIMEOUT_NANOS;
         if (ring.evicted() != null) {
             later(dice.between(1_000, 6_000), back);
         } else if (dice.chance(0.3)) {

@@ -7,7 +7,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.compat.OlderCatalogue;
-import dev.gramme.protocol.message.DiskMark;
+import dev.gramme.protocol.message.DiskEpoch;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.Scenario;
 import dev.gramme.sim.Swarm;
@@ -97,17 +97,17 @@ public final class OlderVersions {
         if (!isMixed || message instanceof Message.Clock) {
             return message;
         }
-        if (message instanceof Message.Sync sync && sync.provenance() != null) {
+        if (message instanceof Message.Sync sync && sync.identityReport() != null) {
             // The records of these nodes name the present format, so they need the handshake.
-            return translate(from, to, sync.withProvenance(null)) instanceof Message.Sync older
-                    ? older.withProvenance(sync.provenance())
+            return translate(from, to, sync.withIdentityReport(null)) instanceof Message.Sync older
+                    ? older.withIdentityReport(sync.identityReport())
                     : null;
         }
         int newest = Math.min(formatOf(from), formatOf(to));
-        if (message instanceof Message.DiskMarks m && newest < Formats.DISK_MARKS) {
+        if (message instanceof Message.DiskEpochs m && newest < Formats.DISK_EPOCHS) {
             // In production, the member's record tells that it remembers no marks.
-            return new Message.DiskMarks(
-                    m.bootId(), m.receiverBootId(), DiskMark.NONE, DiskMark.NONE, false, m.isAnswer());
+            return new Message.DiskEpochs(
+                    m.bootId(), m.receiverBootId(), DiskEpoch.NONE, DiskEpoch.NONE, false, m.isAnswer());
         }
         if (message instanceof Message.StoragePoll m && newest < Formats.STORAGE_REPORTS) {
             // In production, the member's record tells that it sends no reports.

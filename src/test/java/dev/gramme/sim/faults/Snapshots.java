@@ -1,7 +1,7 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.sim.SimCluster;
@@ -39,11 +39,11 @@ final class Snapshots {
     /** Tells from the other disks whether the node's rollback must be noticed in time, whatever faults follow. */
     static Witnesses witnessesOf(SimNode node) {
         SimCluster cluster = node.cluster();
-        SavedMarks snapshot = node.disk().marksOfSnapshot();
+        SavedDiskEpochs snapshot = node.disk().marksOfSnapshot();
         Ring ring = cluster.rings().settled();
         boolean isKnownToAll = cluster.nodes().stream()
                 .filter(other -> !other.id().equals(node.id()))
-                .noneMatch(other -> snapshot.accountsFor(other.disk().marks().of(node.id())));
+                .noneMatch(other -> snapshot.accountsFor(other.disk().epochs().of(node.id())));
         // The only member of a site serves local requests without a witness.
         return isKnownToAll && ring.members().size() > 1 && cluster.scenario().sites() == 1
                 ? Witnesses.ALL

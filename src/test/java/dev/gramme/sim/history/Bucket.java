@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.index.Entries;
-import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.protocol.replica.UnorderedWrites;
 
 /** The buckets of every simulation, one for each conflict policy. */
 public final class Bucket {
@@ -53,7 +53,7 @@ public final class Bucket {
     public static boolean isAboutIndexes(Key key) {
         return key.bucket().startsWith(INDEXED)
                 || key.bucket().startsWith(STREAMED)
-                || key.bucket().equals(StrayWrites.BUCKET)
+                || key.bucket().equals(UnorderedWrites.BUCKET)
                 || Entries.isHidden(key.bucket())
                 || key.bucket().startsWith(TableBuckets.PREFIX);
     }

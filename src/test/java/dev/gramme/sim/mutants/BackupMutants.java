@@ -3,7 +3,7 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.BackupReply;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.BackupPage;
@@ -22,7 +22,7 @@ final class BackupMutants {
     static final class CountsMinority implements Tampering {
         @Override
         public boolean isComplete(PartitionRead read) {
-            return !read.copies(CopyState.INTACT).isEmpty();
+            return !read.conditions(ReplicaCondition.INTACT).isEmpty();
         }
     }
 
@@ -35,7 +35,7 @@ final class BackupMutants {
             }
             return new BackupReply(
                     ReplicaStatus.OK,
-                    CopyState.INTACT,
+                    ReplicaCondition.INTACT,
                     new BackupPage(true, List.of(), true),
                     PurgeFence.HIGHEST,
                     PurgeFence.NONE,

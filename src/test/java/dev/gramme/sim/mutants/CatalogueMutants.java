@@ -18,7 +18,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.replica.StrayWrites;
+import dev.gramme.protocol.replica.UnorderedWrites;
 import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.clients.ForwardingClient;
@@ -101,7 +101,7 @@ final class CatalogueMutants {
                                     m.ring(),
                                     table,
                                     m.accessKeys(),
-                                    m.provenance()))
+                                    m.identityReport()))
                     : effect;
         }
     }
@@ -123,7 +123,7 @@ final class CatalogueMutants {
 
         private static Mutation withoutCopy(Mutation mutation) {
             return mutation instanceof Mutation.SetHint hint
-                            && hint.key().bucket().equals(StrayWrites.BUCKET)
+                            && hint.key().bucket().equals(UnorderedWrites.BUCKET)
                     ? new Mutation.Barrier(hint.partition())
                     : mutation;
         }

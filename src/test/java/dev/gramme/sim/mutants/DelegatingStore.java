@@ -7,7 +7,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.OwnedStates;
-import dev.gramme.protocol.replica.BulkStore;
+import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.UnreadableFiles;
 import java.util.List;
@@ -142,7 +142,7 @@ class DelegatingStore implements ReplicaStore {
     }
 
     @Override
-    public BulkStore bulk() {
+    public FileTransferStore bulk() {
         return store.bulk();
     }
 

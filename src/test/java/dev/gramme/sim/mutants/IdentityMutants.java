@@ -5,7 +5,7 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.IdentityReport;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.sim.Tampering;
 import java.util.Set;
@@ -16,10 +16,10 @@ public final class IdentityMutants {
 
     private IdentityMutants() {}
 
-    private static Event changed(Event event, UnaryOperator<Provenance> change) {
+    private static Event changed(Event event, UnaryOperator<IdentityReport> change) {
         return event instanceof ControlEvent.Received(NodeId from, Message.Sync sync)
-                        && sync.provenance() instanceof Provenance theirs
-                ? new ControlEvent.Received(from, sync.withProvenance(change.apply(theirs)))
+                        && sync.identityReport() instanceof IdentityReport theirs
+                ? new ControlEvent.Received(from, sync.withIdentityReport(change.apply(theirs)))
                 : event;
     }
 
@@ -29,13 +29,13 @@ public final class IdentityMutants {
         public Event event(NodeId self, Event event) {
             return changed(
                     event,
-                    m -> new Provenance(
+                    m -> new IdentityReport(
                             0,
                             m.ringVersion(),
                             m.ringHash(),
-                            Set.of(Provenance.Fact.BACKED),
-                            m.judgedRun(),
-                            m.objection()));
+                            Set.of(IdentityReport.Fact.BACKED),
+                            m.judgedBootId(),
+                            m.rejection()));
         }
     }
 
@@ -45,13 +45,13 @@ public final class IdentityMutants {
         public Event event(NodeId self, Event event) {
             return changed(
                     event,
-                    m -> new Provenance(
+                    m -> new IdentityReport(
                             m.clusterId(),
                             Math.min(1, m.ringVersion()),
                             m.ringHash(),
                             m.facts(),
-                            m.judgedRun(),
-                            m.objection()));
+                            m.judgedBootId(),
+                            m.rejection()));
         }
     }
 
@@ -59,9 +59,9 @@ public final class IdentityMutants {
     public static final class BelievesEveryPurge implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof DataEvent.Received(NodeId from, PurgeReply.Testimony testimony)
+            return event instanceof DataEvent.Received(NodeId from, PurgeReply.PurgeStatus purgeStatus)
                     ? new DataEvent.Received(
-                            from, new PurgeReply.Testimony(testimony.id(), PurgeReply.Knowledge.CARRIED_OUT))
+                            from, new PurgeReply.PurgeStatus(purgeStatus.id(), PurgeReply.Knowledge.CARRIED_OUT))
                     : event;
         }
     }

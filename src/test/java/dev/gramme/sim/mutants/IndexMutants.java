@@ -45,10 +45,10 @@ final class IndexMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> record)
+                    .map(effect -> effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> logEntry)
                             ? new DataEffect.Persist(
                                     writeId,
-                                    record.stream()
+                                    logEntry.stream()
                                             .filter(each -> !(each instanceof Mutation.SetPendingUpdate))
                                             .toList())
                             : effect)

@@ -24,7 +24,7 @@ final class PodMutants {
     /** A node waits too briefly or too long for stuck loops. */
     record WaitsForStuckLoops(int seconds) implements Tampering {
         @Override
-        public Duration patienceWithStuckLoops(Duration patience) {
+        public Duration timeoutWithStuckLoops(Duration timeout) {
             return Duration.ofSeconds(seconds);
         }
     }

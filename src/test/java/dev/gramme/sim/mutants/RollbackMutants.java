@@ -2,14 +2,14 @@ package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.controlplane.ActorFate;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.protocol.controlplane.rollback.SavedMarks;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
-import dev.gramme.protocol.message.DiskMark;
+import dev.gramme.protocol.message.DiskEpoch;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.Tampering;
 import java.util.HashMap;
@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 public final class RollbackMutants {
     private RollbackMutants() {}
 
-    private static Message.DiskMarks withoutEvidence(Message.DiskMarks m) {
-        return new Message.DiskMarks(m.bootId(), m.receiverBootId(), m.own(), DiskMark.NONE, false, m.isAnswer());
+    private static Message.DiskEpochs withoutEvidence(Message.DiskEpochs m) {
+        return new Message.DiskEpochs(m.bootId(), m.receiverBootId(), m.own(), DiskEpoch.NONE, false, m.isAnswer());
     }
 
     /** A node votes and answers strict reads as soon as it has started. */
@@ -48,16 +48,16 @@ public final class RollbackMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .map(effect -> effect instanceof ControlEffect.SaveMarks write
-                            ? new ControlEffect.SaveMarks(write.marks(), null, write.isWiped())
+                    .map(effect -> effect instanceof ControlEffect.SaveEpochs write
+                            ? new ControlEffect.SaveEpochs(write.epochs(), null, write.isWiped())
                             : effect)
                     .toList();
         }
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof ControlEvent.MarksSaved saved
-                    ? new ControlEvent.MarksSaved(true, saved.isSaved())
+            return event instanceof ControlEvent.EpochsSaved saved
+                    ? new ControlEvent.EpochsSaved(true, saved.isSaved())
                     : event;
         }
     }
@@ -65,16 +65,16 @@ public final class RollbackMutants {
     /** A witness keeps the marks of the others in memory only. */
     static final class ForgetsMarksOfOthers implements Tampering {
         @Override
-        public SavedMarks marks(SavedMarks saved) {
-            return new SavedMarks(saved.own(), new TreeMap<>(), new TreeMap<>());
+        public SavedDiskEpochs epochs(SavedDiskEpochs saved) {
+            return new SavedDiskEpochs(saved.own(), new TreeMap<>(), new TreeMap<>());
         }
     }
 
     /** A node forgets its own marks, so that a crash looks like a rollback. */
     static final class ForgetsOwnMarks implements Tampering {
         @Override
-        public SavedMarks marks(SavedMarks saved) {
-            return new SavedMarks(List.of(), saved.ofMembers(), saved.formats());
+        public SavedDiskEpochs epochs(SavedDiskEpochs saved) {
+            return new SavedDiskEpochs(List.of(), saved.ofMembers(), saved.formats());
         }
     }
 
@@ -95,7 +95,7 @@ public final class RollbackMutants {
             if (event instanceof DataEvent.ViewChanged(ClusterView view)) {
                 isChecked.put(self, view.isDiskChecked());
             }
-            return event instanceof ControlEvent.Received(NodeId from, Message.DiskMarks m)
+            return event instanceof ControlEvent.Received(NodeId from, Message.DiskEpochs m)
                             && isChecked.getOrDefault(self, false)
                     ? new ControlEvent.Received(from, withoutEvidence(m))
                     : event;
@@ -110,14 +110,14 @@ public final class RollbackMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
                     .map(effect -> effect instanceof ControlEffect.Send send
-                                    && send.message() instanceof Message.DiskMarks m
+                                    && send.message() instanceof Message.DiskEpochs m
                                     && wasTold(m)
                             ? new ControlEffect.Send(send.to(), withoutEvidence(m))
                             : effect)
                     .toList();
         }
 
-        private boolean wasTold(Message.DiskMarks m) {
+        private boolean wasTold(Message.DiskEpochs m) {
             long run = m.remembered().bootId();
             return run != m.receiverBootId()
                     && nextRuns.computeIfAbsent(run, first -> m.receiverBootId()) != m.receiverBootId();
@@ -128,7 +128,7 @@ public final class RollbackMutants {
     static final class ResumesActorAtOnce implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            return Stream.concat(Stream.of(new ControlEffect.SettleActor(ActorFate.RESUME)), effects.stream())
+            return Stream.concat(Stream.of(new ControlEffect.SettleActor(ActorReuse.RESUME)), effects.stream())
                     .toList();
         }
     }
@@ -137,7 +137,7 @@ public final class RollbackMutants {
     public static final class TrustsRestartedWitnesses implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            Effect resume = new ControlEffect.SettleActor(ActorFate.RESUME);
+            Effect resume = new ControlEffect.SettleActor(ActorReuse.RESUME);
             return effects.stream()
                     .map(each -> each instanceof ControlEffect.SettleActor ? resume : each)
                     .toList();

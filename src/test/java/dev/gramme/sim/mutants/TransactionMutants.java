@@ -25,7 +25,7 @@ import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.strong.StrongKeyMachine;
-import dev.gramme.protocol.transaction.TransactionRecord;
+import dev.gramme.protocol.transaction.TransactionStatus;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
 import java.util.HashMap;
@@ -70,10 +70,10 @@ public final class TransactionMutants {
         }
     }
 
-    private static boolean writes(PutCommand command, TransactionRecord.State state) {
+    private static boolean writes(PutCommand command, TransactionStatus.State state) {
         return command.action() instanceof Action.Put(Content record)
                 && !record.tombstone()
-                && TransactionRecord.stateOf(record) == state;
+                && TransactionStatus.stateOf(record) == state;
     }
 
     private static PutCommand with(PutCommand command, Action action) {
@@ -98,7 +98,7 @@ public final class TransactionMutants {
         @Override
         void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {
             client.put(
-                    writes(command, TransactionRecord.State.DECIDED) ? command.withMode(Preconditions.NONE) : command,
+                    writes(command, TransactionStatus.State.DECIDED) ? command.withMode(Preconditions.NONE) : command,
                     then);
         }
     }
@@ -108,7 +108,7 @@ public final class TransactionMutants {
         @Override
         void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {
             client.put(
-                    writes(command, TransactionRecord.State.ENDED) ? command.withMode(Preconditions.NONE) : command,
+                    writes(command, TransactionStatus.State.ENDED) ? command.withMode(Preconditions.NONE) : command,
                     then);
         }
     }
@@ -159,7 +159,7 @@ public final class TransactionMutants {
             client.after(
                     0,
                     now -> client.put(
-                            writes(command, TransactionRecord.State.DECIDED)
+                            writes(command, TransactionStatus.State.DECIDED)
                                     ? with(command, command.action().withExpiry(now.wallMillis() + 500))
                                     : command,
                             then));

@@ -52,7 +52,7 @@ public final class MissedNews {
                         m.ring(),
                         without(Kind.GOSSIP, m.buckets()),
                         m.accessKeys(),
-                        m.provenance());
+                        m.identityReport());
             default -> message;
         };
     }

@@ -30,7 +30,7 @@ import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.strong.RestoredVersions;
 import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.protocol.transaction.Transaction;
-import dev.gramme.protocol.transaction.TransactionRecord;
+import dev.gramme.protocol.transaction.TransactionStatus;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
@@ -215,14 +215,14 @@ final class BankRestoreSimulation {
         Key payer = transfer.operations().getFirst().key();
         Dot before =
                 StrongKeyMachine.versionOf(source.cluster.mergedState(payer)).dot();
-        TransactionRecord.State step = dice.pick(List.of(TransactionRecord.State.values()));
+        TransactionStatus.State step = dice.pick(List.of(TransactionStatus.State.values()));
         BooleanSupplier isReached = dice.chance(0.5)
                 ? () -> !StrongKeyMachine.versionOf(source.cluster.mergedState(payer))
                         .dot()
                         .equals(before)
                 : () -> source.cluster.mergedState(record).values().stream()
                         .anyMatch(value ->
-                                TransactionRecord.stateOf(value.content()).compareTo(step) >= 0);
+                                TransactionStatus.stateOf(value.content()).compareTo(step) >= 0);
         source.begin(dice.pick(source.cluster.serving()), transfer, outcome -> {});
         for (int i = 0; i < TIMEOUT_MILLIS && !isReached.getAsBoolean(); i++) {
             pass(1);

@@ -12,7 +12,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupSection;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -154,7 +154,7 @@ final class DrivenCluster {
             pass.accept(10);
         }
         return replies.stream()
-                .filter(reply -> !reply.leaves().isEmpty() && reply.copy() == CopyState.INTACT)
+                .filter(reply -> !reply.leaves().isEmpty() && reply.condition() == ReplicaCondition.INTACT)
                 .map(reply -> reply.leaves().stream().mapToLong(Long::longValue).toArray())
                 .toList();
     }

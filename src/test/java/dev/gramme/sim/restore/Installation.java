@@ -14,7 +14,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.sim.NodeProcess;
@@ -208,7 +208,7 @@ final class Installation {
     /** Checks that all nodes serve the bucket, under one id and without disputes. */
     void assertIsWhole(String bucket) {
         cluster.nodes()
-                .forEach(node -> assertThat(process(node).status().disputes()).isEqualTo(Disputes.NONE));
+                .forEach(node -> assertThat(process(node).status().rejectedPeers()).isEqualTo(RejectedPeers.NONE));
         client.settle();
 
         String id = process(founders.getFirst()).status().clusterId();

@@ -18,7 +18,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupSection;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
@@ -251,7 +251,7 @@ final class LossSimulation {
             // A joining owner's copy does not count for the settled ring.
             expect(
                     backup.status() != ReplicaStatus.OK
-                            || backup.copy() == CopyState.RECEIVING
+                            || backup.condition() == ReplicaCondition.RECEIVING
                             || backup.page().keyStates().stream()
                                     .anyMatch(state -> state.key().equals(value)),
                     "a backup omits a lost key");

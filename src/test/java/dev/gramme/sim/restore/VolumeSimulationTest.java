@@ -100,10 +100,10 @@ class VolumeSimulationTest {
         shop.assertLacks(first, "trial");
         shop.assertLacks(volume.node(), "orders");
         shop.assertServes(first, "orders");
-        assertThat(process(first).status().disputes().reasons())
+        assertThat(process(first).status().rejectedPeers().reasons())
                 .containsOnlyKeys(volume.node().id());
-        assertThat(process(first).status().disputes().isShutOut()).isFalse();
-        assertThat(process(volume.node()).status().disputes().isShutOut()).isTrue();
+        assertThat(process(first).status().rejectedPeers().isShutOut()).isFalse();
+        assertThat(process(volume.node()).status().rejectedPeers().isShutOut()).isTrue();
     }
 
     @ParameterizedTest

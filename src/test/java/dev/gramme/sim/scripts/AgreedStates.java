@@ -8,7 +8,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.strong.StrongKeyMachine;
-import dev.gramme.protocol.transaction.TransactionRecord;
+import dev.gramme.protocol.transaction.TransactionStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Locale;
@@ -41,8 +41,8 @@ final class AgreedStates {
     private static String record(Key key, Version version) {
         return version.content().tombstone()
                 ? "deleted"
-                : TransactionRecord.Stored.decode(key, version)
-                        .record()
+                : TransactionStatus.Stored.decode(key, version)
+                        .status()
                         .state()
                         .name()
                         .toLowerCase(Locale.ROOT);

@@ -53,7 +53,7 @@ class HedgedForwardsTest {
     };
 
     private static KeyCommand asFirst(KeyCommand command) {
-        return command.withOptions(command.options().withCopy(RequestOptions.Copy.FIRST));
+        return command.withOptions(command.options().withDuplicate(RequestOptions.Duplicate.FIRST));
     }
 
     @ParameterizedTest

@@ -112,7 +112,7 @@ class AbsentMemberTest {
         AbsentMembers members =
                 new AbsentMembers(compared.getFirst().others(), first.process().view());
         assertThat(members.ids()).containsExactly(absent.id());
-        assertThat(members.objectionToStrong(BucketProperties.defaults("b", 3))).isEmpty();
+        assertThat(members.rejectionOfStrong(BucketProperties.defaults("b", 3))).isEmpty();
         assertThat(cluster.nodes().get(1).buckets().get("b").policy()).isEqualTo(ConflictPolicy.STRONG);
     }
 

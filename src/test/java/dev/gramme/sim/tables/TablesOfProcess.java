@@ -9,7 +9,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -55,10 +55,10 @@ public class TablesOfProcess implements TableAgreement.Node, LocalClient {
     }
 
     @Override
-    public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Objection>> then) {
+    public void draft(BucketProperties bucket, BiConsumer<BucketProperties, Optional<Rejection>> then) {
         process.changeBuckets(
                 request -> new ControlEvent.DraftBucket(request, bucket),
-                set -> then.accept(set.properties(), Objection.fromText(set.error())));
+                set -> then.accept(set.properties(), Rejection.fromText(set.error())));
     }
 
     @Override

@@ -114,11 +114,11 @@ class CleanShutdownTest {
 
     @Test
     void the_mark_of_a_clean_shutdown_tells_its_file_from_others() {
-        CleanShutdownMark mark = new CleanShutdownMark("7", "100", "90");
-        assertTrue(mark.matches(mark.text()));
-        assertTrue(mark.isSameFile("7@101@90"));
-        assertFalse(mark.matches("7@101@90"));
-        assertFalse(mark.isSameFile("7@101@91"), "a new file with the inode of a deleted one");
-        assertFalse(new CleanShutdownMark("", "", "").isSameFile(""));
+        CleanShutdownMarker marker = new CleanShutdownMarker("7", "100", "90");
+        assertTrue(marker.matches(marker.text()));
+        assertTrue(marker.isSameFile("7@101@90"));
+        assertFalse(marker.matches("7@101@90"));
+        assertFalse(marker.isSameFile("7@101@91"), "a new file with the inode of a deleted one");
+        assertFalse(new CleanShutdownMarker("", "", "").isSameFile(""));
     }
 }

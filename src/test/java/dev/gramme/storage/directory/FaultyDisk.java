@@ -64,7 +64,7 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
 
         default void truncate(long size) {}
 
-        default void force(Fsync real) throws IOException {
+        default void fsync(Fsync real) throws IOException {
             real.run();
         }
     }
@@ -181,12 +181,12 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void fsync() throws IOException {
             operate();
             if (fsyncFails) {
                 throw new IOException("Input/output error");
             }
-            cache.force(real::force);
+            cache.fsync(real::fsync);
         }
 
         @Override
@@ -287,7 +287,7 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
             if (disk.storesFail) {
                 throw new IOException("Input/output error");
             }
-            cache.force(() -> real.force(metadata));
+            cache.fsync(() -> real.force(metadata));
         }
 
         @Override

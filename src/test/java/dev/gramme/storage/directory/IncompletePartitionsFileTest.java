@@ -236,7 +236,7 @@ class IncompletePartitionsFileTest {
     @Test
     void without_the_mark_of_the_logs_end_all_partitions_are_incomplete() throws IOException {
         createComplete(directory());
-        Files.delete(directory().resolve(LogEndMark.NAME));
+        Files.delete(directory().resolve(LogEndMarker.NAME));
         try (NodeStorage storage = open()) {
             assertEquals(PARTITIONS, incomplete(storage).size());
             assertFalse(storage.status().damage().isEmpty());

@@ -35,7 +35,7 @@ final class VolatileFile {
         pending.add(new Write(size, null));
     }
 
-    synchronized void force() {
+    synchronized void fsync() {
         fsynced = contents(pending.size());
         pending.clear();
     }

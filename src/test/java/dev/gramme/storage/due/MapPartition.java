@@ -5,10 +5,10 @@ import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateKeys;
-import dev.gramme.storage.run.Deadlines;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.Section;
+import dev.gramme.storage.sstable.Deadlines;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.Section;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Map;
@@ -36,10 +36,10 @@ public record MapPartition(Map<Key, VersionSet> states) implements SearchedParti
                     default -> Section.ITEM_TIMES.key(nameOf(key));
                 },
                 key -> true);
-        Iterator<RunEntry> entries = index.tailMap(from).entrySet().stream()
+        Iterator<SstableEntry> entries = index.tailMap(from).entrySet().stream()
                 .map(entry -> stored(entry.getValue(), cause, wallMillis) instanceof byte[] deadlines
-                        ? new RunEntry(entry.getKey(), RunEntry.Kind.PLAIN, deadlines)
-                        : new RunEntry(entry.getKey(), RunEntry.Kind.REMOVAL, new byte[0]))
+                        ? new SstableEntry(entry.getKey(), SstableEntry.Kind.PLAIN, deadlines)
+                        : new SstableEntry(entry.getKey(), SstableEntry.Kind.REMOVAL, new byte[0]))
                 .iterator();
         return () -> entries.hasNext() ? entries.next() : null;
     }
@@ -85,8 +85,8 @@ public record MapPartition(Map<Key, VersionSet> states) implements SearchedParti
     }
 
     @Override
-    public VersionSet read(byte[] record, long wallMillis) {
-        return states.get(StateKeys.key(record));
+    public VersionSet read(byte[] rowKey, long wallMillis) {
+        return states.get(StateKeys.key(rowKey));
     }
 
     @Override

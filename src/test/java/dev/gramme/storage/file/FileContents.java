@@ -3,11 +3,11 @@ package dev.gramme.storage.file;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.log.LogFormat;
-import dev.gramme.storage.run.EntryCursor;
-import dev.gramme.storage.run.RunEntry;
-import dev.gramme.storage.run.RunFile;
-import dev.gramme.storage.run.Section;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.EntryCursor;
+import dev.gramme.storage.sstable.SstableEntry;
+import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Section;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ public final class FileContents {
     private static String ofPartition(Path path, int partitions, StateFile.FileVersion version) throws IOException {
         StringBuilder said = new StringBuilder();
         try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, version)) {
-            RunFile file = RunFile.openReadOnly(path, bytes, partitions);
+            PartitionFile file = PartitionFile.openReadOnly(path, bytes, partitions);
             if (file == null) {
                 return "nothing";
             }
@@ -64,7 +64,7 @@ public final class FileContents {
         HexFormat hex = HexFormat.of();
         EntryCursor entries =
                 section == Section.STATES ? file.checkedStates(new byte[0]) : file.cursor(section.start(), false);
-        for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
+        for (SstableEntry entry = entries.next(); entry != null; entry = entries.next()) {
             said.append(hex.formatHex(entry.key())).append(entry.kind()).append(hex.formatHex(entry.value()));
             if (section == Section.STATES) {
                 said.append(StateDigest.of(file.state(entry)));

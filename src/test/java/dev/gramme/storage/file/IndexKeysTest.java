@@ -22,7 +22,7 @@ class IndexKeysTest {
     }
 
     private static byte[] encoded(Key key) {
-        return IndexKeys.ofRecord(StateKeys.of(key));
+        return IndexKeys.ofRowKey(StateKeys.of(key));
     }
 
     @Test

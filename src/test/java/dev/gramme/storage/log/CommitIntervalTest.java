@@ -37,10 +37,10 @@ class CommitIntervalTest {
         assertThat(interval.nanosAfter(1, 3_000_000)).isLessThan(200_000);
     }
 
-    private long nanosAfterManyGroupsOf(int records) {
+    private long nanosAfterManyGroupsOf(int entries) {
         for (int i = 0; i < 20; i++) {
-            interval.nanosAfter(records, 0);
+            interval.nanosAfter(entries, 0);
         }
-        return interval.nanosAfter(records, 0);
+        return interval.nanosAfter(entries, 0);
     }
 }

@@ -11,7 +11,7 @@ import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.StorageMemory;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
@@ -39,7 +39,7 @@ class CommitLogTest {
     @BeforeEach
     void emptyLog() throws IOException {
         Files.createDirectories(directory.resolve("log"));
-        LogEndMark.create(directory);
+        LogEndMarker.create(directory);
         settings = withQueue(1 << 20);
     }
 
@@ -71,7 +71,7 @@ class CommitLogTest {
                 directory.resolve("log"),
                 with,
                 SALT,
-                LogEndMark.read(directory),
+                LogEndMarker.read(directory),
                 new UnavailableFiles(),
                 found);
         return new CommitLog(writer, with, pause, () -> {});
@@ -83,7 +83,7 @@ class CommitLogTest {
                         directory.resolve("log"),
                         SALT,
                         Fixture.PARTITIONS,
-                        LogEndMark.read(directory),
+                        LogEndMarker.read(directory),
                         new CollectingReplay(into))
                 .recover(1);
     }
@@ -95,9 +95,9 @@ class CommitLogTest {
     @Test
     void the_queue_is_bounded_by_bytes_but_takes_one_mutation_of_any_size() throws IOException {
         CommitLog queue = open(withQueue(1_000));
-        assertThat(queue.append(LogRecord.of(List.of(mutation(1, 2_000))), outcome -> {}))
+        assertThat(queue.append(LogEntry.of(List.of(mutation(1, 2_000))), outcome -> {}))
                 .isTrue();
-        assertThat(queue.append(LogRecord.of(List.of(mutation(2, 10))), outcome -> {}))
+        assertThat(queue.append(LogEntry.of(List.of(mutation(2, 10))), outcome -> {}))
                 .isFalse();
         assertThat(queue.queuedMutations()).isEqualTo(1);
     }
@@ -108,7 +108,7 @@ class CommitLogTest {
         try (CommitLog log = open(withQueue(1_000), () -> asked.incrementAndGet() < 4 ? LogPause.COPY : null)) {
             CompletableFuture<PersistCallback.Outcome> outcome = new CompletableFuture<>();
             log.start();
-            log.append(LogRecord.of(List.of(mutation(1, 10))), outcome::complete);
+            log.append(LogEntry.of(List.of(mutation(1, 10))), outcome::complete);
 
             assertThat(Fixture.await(outcome)).isEqualTo(PersistCallback.Outcome.DURABLE);
             assertThat(log.pausedNanos(LogPause.COPY)).isPositive();
@@ -132,10 +132,10 @@ class CommitLogTest {
     @Test
     void large_mutations_leave_room_for_small_ones() throws IOException {
         CommitLog queue = open(withQueue(1_000_000));
-        queue.append(LogRecord.of(List.of(mutation(1, 1_000_000))), outcome -> {});
-        assertThat(queue.append(LogRecord.of(List.of(mutation(2, 20_000))), outcome -> {}))
+        queue.append(LogEntry.of(List.of(mutation(1, 1_000_000))), outcome -> {});
+        assertThat(queue.append(LogEntry.of(List.of(mutation(2, 20_000))), outcome -> {}))
                 .isFalse();
-        assertThat(queue.append(LogRecord.of(List.of(mutation(3, 2_000))), outcome -> {}))
+        assertThat(queue.append(LogEntry.of(List.of(mutation(3, 2_000))), outcome -> {}))
                 .isTrue();
     }
 
@@ -146,7 +146,7 @@ class CommitLogTest {
             queued.add(mutation(number, (number % 3) * 5_000));
         }
         try (CommitLog queue = open(settings)) {
-            queued.forEach(each -> assertThat(queue.append(LogRecord.of(List.of(each)), outcome -> {}))
+            queued.forEach(each -> assertThat(queue.append(LogEntry.of(List.of(each)), outcome -> {}))
                     .isTrue());
             queue.start();
         }
@@ -159,7 +159,7 @@ class CommitLogTest {
     void the_log_counts_as_stalled_while_a_record_waits_even_without_an_fsync_in_progress() throws IOException {
         CommitLog queue = open(settings);
         assertThat(queue.stalledNanos()).isZero();
-        queue.append(LogRecord.of(List.of(mutation(1, 10))), outcome -> {});
+        queue.append(LogEntry.of(List.of(mutation(1, 10))), outcome -> {});
         assertThat(queue.stalledNanos()).isPositive();
         queue.start();
         queue.close();

@@ -53,9 +53,9 @@ final class CountingDisk implements Disk {
         }
 
         @Override
-        public void force() throws IOException {
+        public void fsync() throws IOException {
             fsynced++;
-            real.force();
+            real.fsync();
         }
 
         @Override

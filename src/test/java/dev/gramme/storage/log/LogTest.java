@@ -18,7 +18,7 @@ import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.FaultyDisk;
-import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.file.UnavailableFiles;
 import java.io.IOException;
@@ -58,7 +58,7 @@ class LogTest {
     @BeforeEach
     void emptyLog() throws IOException {
         log = Files.createDirectories(temporary.resolve("log"));
-        LogEndMark.create(temporary);
+        LogEndMarker.create(temporary);
     }
 
     private LogRecovery.Result recover(List<Mutation> into) throws IOException {
@@ -67,7 +67,7 @@ class LogTest {
 
     private LogRecovery.Result recoverFrom(long firstSegment, List<Mutation> into) throws IOException {
         return new LogRecovery(
-                        recoveryDisk, log, KEY, PARTITIONS, LogEndMark.read(temporary), new CollectingReplay(into))
+                        recoveryDisk, log, KEY, PARTITIONS, LogEndMarker.read(temporary), new CollectingReplay(into))
                 .recover(firstSegment);
     }
 
@@ -82,7 +82,7 @@ class LogTest {
                 log,
                 settings,
                 KEY,
-                LogEndMark.read(temporary),
+                LogEndMarker.read(temporary),
                 new UnavailableFiles(),
                 recover(new ArrayList<>()));
     }
@@ -92,18 +92,18 @@ class LogTest {
     }
 
     private static Slices encoded(Mutation mutation) {
-        return MutationCodec.encode(LogRecord.of(List.of(mutation)));
+        return MutationCodec.encode(LogEntry.of(List.of(mutation)));
     }
 
     /** Writes frames with one mutation each. Returns where each frame ends. */
-    private static List<Long> write(LogWriter writer, int frames, boolean force) {
+    private static List<Long> write(LogWriter writer, int frames, boolean fsync) {
         List<Long> ends = new ArrayList<>();
         FrameBuffer frame = new FrameBuffer();
         for (int i = 0; i < frames; i++) {
             Slices bytes = encoded(mutation(i));
             frame.begin();
             frame.add(bytes);
-            assertEquals(PersistCallback.Outcome.DURABLE, writer.commit(frame, force, false));
+            assertEquals(PersistCallback.Outcome.DURABLE, writer.commit(frame, fsync, false));
             ends.add(writer.bytes());
         }
         return ends;
@@ -172,7 +172,7 @@ class LogTest {
         LogWriter writer = writer(4096);
         for (int written = 0; written < 4; written += framesPerFsync) {
             write(writer, framesPerFsync, false);
-            writer.force();
+            writer.fsync();
         }
         Path segment = onlySegment();
         for (long at = 0; at < writer.bytes(); at++) {
@@ -191,7 +191,7 @@ class LogTest {
     void any_later_frame_proves_that_a_broken_one_was_fsynced() throws IOException {
         LogWriter writer = writer(4096);
         List<Long> ends = write(writer, 4, false);
-        writer.force();
+        writer.fsync();
         write(writer, 1, false);
         flip(onlySegment(), ends.get(1) - 1);
 
@@ -243,7 +243,7 @@ class LogTest {
     @Test
     void a_torn_fsync_mark_is_no_damage() throws IOException {
         long end = write(writer(4096), 2, true).getLast();
-        for (int at = 0; at < LogFormat.MARK_BYTES; at++) {
+        for (int at = 0; at < LogFormat.MARKER_BYTES; at++) {
             flip(onlySegment(), end + at);
             List<Mutation> found = new ArrayList<>();
             assertThat(recover(found).damage()).isEmpty();
@@ -448,12 +448,12 @@ class LogTest {
     @Test
     void recovery_rewrites_only_the_frames_after_the_last_known_fsync() throws IOException {
         LogWriter writer = writer(1 << 20);
-        long forcedEnd = write(writer, 20, true).getLast();
+        long fsyncedEnd = write(writer, 20, true).getLast();
         long end = write(writer, 5, false).getLast();
 
         recover(new ArrayList<>());
 
-        assertEquals(List.of(List.of(forcedEnd, end), List.of(end, end + LogFormat.MARK_BYTES)), recoveryDisk.writes);
+        assertEquals(List.of(List.of(fsyncedEnd, end), List.of(end, end + LogFormat.MARKER_BYTES)), recoveryDisk.writes);
         assertEquals(1, recoveryDisk.fsynced);
     }
 
@@ -468,7 +468,7 @@ class LogTest {
 
         recover(new ArrayList<>());
 
-        assertEquals(List.of(List.of(0L, end), List.of(end, end + LogFormat.MARK_BYTES)), recoveryDisk.writes);
+        assertEquals(List.of(List.of(0L, end), List.of(end, end + LogFormat.MARKER_BYTES)), recoveryDisk.writes);
     }
 
     @Test
@@ -536,7 +536,7 @@ class LogTest {
                         log,
                         new LogSalt(42, "another"),
                         PARTITIONS,
-                        LogEndMark.read(temporary),
+                        LogEndMarker.read(temporary),
                         new CollectingReplay(found))
                 .recover(1);
         assertEquals(List.of(), found);
@@ -568,6 +568,6 @@ class LogTest {
         for (Path segment : files(log, ".log")) {
             onDisk += Files.size(segment);
         }
-        assertEquals(writer.bytes() + 3 * LogFormat.MARK_BYTES, onDisk);
+        assertEquals(writer.bytes() + 3 * LogFormat.MARKER_BYTES, onDisk);
     }
 }

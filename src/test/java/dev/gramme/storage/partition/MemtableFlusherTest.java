@@ -89,7 +89,7 @@ class MemtableFlusherTest {
         states.updater().purge(1, PurgeFence.of(7), List.of(new KeyDigest(key(1), StateDigest.of(state(1, "before")))));
 
         assertEquals(VersionSet.EMPTY, states.read(1, key(1)));
-        assertTrue(states.flusher().needsMark(1));
+        assertTrue(states.flusher().needsCheckpoint(1));
         assertFalse(states.flusher().flush(1));
         states.flusher().marked(states.flusher().purgedFences());
         assertTrue(states.flusher().flush(1));
@@ -100,7 +100,7 @@ class MemtableFlusherTest {
     @Test
     void the_log_does_not_pause_while_changes_are_written_to_it_again() {
         set(1, key(1), state(1, "waits"));
-        assertTrue(states.flusher().repeat(1, (record, done) -> {
+        assertTrue(states.flusher().repeat(1, (logEntry, done) -> {
             assertTrue(states.flusher().awaitsLog());
             done.persisted(PersistCallback.Outcome.DURABLE);
             return true;

@@ -37,8 +37,8 @@ class OpenPartitionFilesTest {
                     new TreeMap<>(),
                     IncompletePartitionsFile.read(directory, PARTITIONS),
                     damage -> {});
-            ForgedRuns.add(files, 1, Map.of(key(1), MemtableEntry.of(state(1, "one"))));
-            ForgedRuns.add(files, 2, Map.of(key(2), MemtableEntry.of(state(2, "two"))));
+            ForgedSstables.add(files, 1, Map.of(key(1), MemtableEntry.of(state(1, "one"))));
+            ForgedSstables.add(files, 2, Map.of(key(2), MemtableEntry.of(state(2, "two"))));
             assertEquals(1, files.openCount());
             VersionSet read = files.exclusively(
                     2,

@@ -18,8 +18,8 @@ import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateKeys;
-import dev.gramme.storage.run.Progress;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.Progress;
+import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,9 +91,9 @@ class ReadingWhileCommitsTest {
     private void commit(long number) {
         Map<Key, MemtableEntry> states = new LinkedHashMap<>();
         keys.forEach(key -> states.put(key, MemtableEntry.of(stateOf(number))));
-        ForgedRuns.add(files, PARTITION, states);
+        ForgedSstables.add(files, PARTITION, states);
         files.existing(PARTITION).merge(Progress.unpaced());
-        context.marked().written(files.known().fileVersions());
+        context.checkpointed().written(files.known().fileVersions());
     }
 
     /** Runs when the reader has the root page, and not yet the leaf page. */

@@ -23,7 +23,7 @@ class RepeatedChangesTest {
 
     /** A state that fills a record. */
     private static VersionSet large(int counter) {
-        return state(counter, "x".repeat(RepeatedChanges.RECORD_BYTES));
+        return state(counter, "x".repeat(RepeatedChanges.LOG_ENTRY_BYTES));
     }
 
     private void setBoth(VersionSet state) {
@@ -33,9 +33,9 @@ class RepeatedChangesTest {
 
     /** @param meanwhile runs when the log gets a record */
     private boolean write(Outcome outcome, Runnable meanwhile) {
-        return RepeatedChanges.write(1, memtable, (record, done) -> {
+        return RepeatedChanges.write(1, memtable, (logEntry, done) -> {
             assertTrue(Thread.holdsLock(memtable), "a change could come between the record and its place in the log");
-            for (Mutation mutation : record) {
+            for (Mutation mutation : logEntry) {
                 if (mutation instanceof Mutation.SetState set) {
                     logged.add(set.state());
                 }
@@ -58,7 +58,7 @@ class RepeatedChangesTest {
         setBoth(large(1));
         assertFalse(write(Outcome.FULL, () -> {}));
         assertEquals(1, logged.size());
-        assertFalse(RepeatedChanges.write(1, memtable, (record, done) -> false));
+        assertFalse(RepeatedChanges.write(1, memtable, (logEntry, done) -> false));
     }
 
     @Test

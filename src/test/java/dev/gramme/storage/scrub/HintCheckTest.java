@@ -29,7 +29,7 @@ class HintCheckTest {
     private NodeStorage storage;
     private HintFile file;
     private HintCheck check;
-    private long records;
+    private long rows;
 
     @BeforeEach
     void readFirstSlice() {
@@ -43,8 +43,8 @@ class HintCheckTest {
         }
         assertThat(storage.checkpoint()).isTrue();
         check = new HintCheck(file, Fixture.partitionFiles(storage).context());
-        records = check.next().records();
-        assertThat(records).isLessThan(HINTS / 2);
+        rows = check.next().rows();
+        assertThat(rows).isLessThan(HINTS / 2);
     }
 
     @AfterEach
@@ -58,9 +58,9 @@ class HintCheckTest {
         do {
             slice = check.next();
             assertThat(slice.found()).isEmpty();
-            records += slice.records();
+            rows += slice.rows();
         } while (slice.more());
-        return records;
+        return rows;
     }
 
     @Test

@@ -35,7 +35,7 @@ class PartitionCheckTest {
     private PartitionFiles files;
     private Path file;
     private PartitionCheck check;
-    private long records;
+    private long rows;
     private long bytes;
     private long counter;
 
@@ -53,10 +53,10 @@ class PartitionCheckTest {
         storage.close();
     }
 
-    private void fill(int keys, int runs, int valueBytes) {
-        for (int run = 0; run < runs; run++) {
-            Fixture.flushRun(
-                    storage, IntStream.range(run * keys / runs, (run + 1) * keys / runs), valueBytes, ++counter);
+    private void fill(int keys, int sstables, int valueBytes) {
+        for (int run = 0; run < sstables; run++) {
+            Fixture.flushSstable(
+                    storage, IntStream.range(run * keys / sstables, (run + 1) * keys / sstables), valueBytes, ++counter);
         }
     }
 
@@ -64,7 +64,7 @@ class PartitionCheckTest {
     private boolean readSoundSlice() {
         ScrubSlice slice = check.next();
         assertThat(slice.found()).isEmpty();
-        records += slice.records();
+        rows += slice.rows();
         bytes += slice.bytes();
         return slice.more();
     }
@@ -79,7 +79,7 @@ class PartitionCheckTest {
             fill(1, 1, valueBytes);
         }
 
-        assertThat(records).isEqualTo(keys);
+        assertThat(rows).isEqualTo(keys);
         assertThat(bytes).isLessThan(Files.size(file) * 5 / 4);
     }
 
@@ -107,7 +107,7 @@ class PartitionCheckTest {
             assertThat(++slices).isLessThan(10);
         }
 
-        assertThat(records).isEqualTo(500);
+        assertThat(rows).isEqualTo(500);
         assertThat(storage.status().damage()).isEmpty();
     }
 

@@ -31,7 +31,7 @@ import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.log.LogFormat;
 import dev.gramme.storage.log.LogRecovery;
-import dev.gramme.storage.partition.ForgedRuns;
+import dev.gramme.storage.partition.ForgedSstables;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -105,9 +105,9 @@ class ScrubTest {
             fill(storage, KEYS / 2, KEYS);
             assertTrue(storage.checkpoint());
             await(() -> storage.scrub().status().partsLeft() == 0, "the scrub does not end");
-            long before = storage.scrub().status().records();
+            long before = storage.scrub().status().rows();
             ScrubStatus status = scrubbed(storage);
-            assertTrue(status.records() - before >= KEYS, status.toString());
+            assertTrue(status.rows() - before >= KEYS, status.toString());
             assertEquals(List.of(), status.lastFindings());
             assertEquals(List.of(), storage.status().damage());
             assertTrue(status.completeMillis() > 0);
@@ -128,7 +128,7 @@ class ScrubTest {
                 written += Files.size(file);
             }
             ScrubStatus status = scrubbed(storage);
-            assertTrue(status.records() >= 4_000, status.toString());
+            assertTrue(status.rows() >= 4_000, status.toString());
             assertTrue(status.bytes() < 3 * written, status.bytes() + " bytes read of files of " + written);
         }
     }
@@ -230,7 +230,7 @@ class ScrubTest {
         MemtableEntry entry = MemtableEntry.of(state);
         entry.bytes()[new String(entry.bytes(), StandardCharsets.ISO_8859_1).indexOf("value")] ^= 4;
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            ForgedRuns.add(Fixture.partitionFiles(storage), 1, Map.of(key(1), entry));
+            ForgedSstables.add(Fixture.partitionFiles(storage), 1, Map.of(key(1), entry));
             assertEquals(1, scrubbed(storage).findingCount());
             assertEquals(VersionSet.EMPTY, read(storage, 1));
             assertEquals(of(other), read(storage, other));
@@ -274,7 +274,7 @@ class ScrubTest {
             fill(storage, 0, KEYS);
         }
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            ForgedRuns.addWithoutName(Fixture.partitionFiles(storage), 1, first, of(1));
+            ForgedSstables.addWithoutName(Fixture.partitionFiles(storage), 1, first, of(1));
             assertFalse(listed(storage, 1).contains(first.name()));
             ScrubStatus status = scrubbed(storage);
             assertEquals(1, status.findingCount(), status.toString());
@@ -386,7 +386,7 @@ class ScrubTest {
             storage.scrub().setIntervalMillis(1);
             await(() -> storage.scrub().status().completeMillis() > 0, "the regular scrub does not run");
             complete = storage.scrub().status().completeMillis();
-            assertTrue(storage.scrub().status().records() >= KEYS);
+            assertTrue(storage.scrub().status().rows() >= KEYS);
         }
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             assertTrue(storage.scrub().status().completeMillis() >= complete);

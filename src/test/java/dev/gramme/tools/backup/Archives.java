@@ -51,9 +51,9 @@ final class Archives {
         return states;
     }
 
-    static BackupRun.Outcome backUp(FakeBackupNode node, Archive archive) throws IOException, InterruptedException {
+    static BackupJob.Outcome backUp(FakeBackupNode node, Archive archive) throws IOException, InterruptedException {
         try (Location.Lock lock = archive.location().tryLock()) {
-            return new BackupRun(node.client(), archive, false, 4, Clock.systemUTC()).run(lock, false, false);
+            return new BackupJob(node.client(), archive, false, 4, Clock.systemUTC()).job(lock, false, false);
         }
     }
 }

@@ -238,7 +238,7 @@ class BackupAgeTest {
         cluster = "other";
         assertThat(restore().status()).isZero();
         long first =
-                FirstRestoreMark.fence(Instant.parse("2026-12-19T12:00:00Z")).value();
+                FirstRestoreMarker.fence(Instant.parse("2026-12-19T12:00:00Z")).value();
         purgedUpTo(first);
         assertThat(restore().status()).isZero();
         assertThat(restoreRequests()).containsExactly("POST /v1/restore?stamp=any", "POST /v1/restore?stamp=" + first);

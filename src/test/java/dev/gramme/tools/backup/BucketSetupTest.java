@@ -66,14 +66,14 @@ class BucketSetupTest {
 
     private RestoreResult restore(RestoreScope scope) throws Exception {
         StoredBackup backup = Archives.last(archive);
-        return new RestoreRun(
+        return new RestoreJob(
                         target.client(),
-                        new RestoreRun.Settings(scope, false, false, false, 1, Duration.ZERO),
+                        new RestoreJob.Settings(scope, false, false, false, 1, Duration.ZERO),
                         backup,
                         backup.verify(scope, false),
                         new KeptKeys(directory, null),
                         new ProgressLine())
-                .run()
+                .job()
                 .result();
     }
 

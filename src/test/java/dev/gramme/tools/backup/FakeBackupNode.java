@@ -16,7 +16,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.backup.sources.MergedCatalogue;
 import dev.gramme.protocol.codec.BackupPage;
@@ -79,7 +79,7 @@ final class FakeBackupNode implements AutoCloseable {
     volatile String id = "n1";
     volatile List<String> ringMembers = List.of("n1");
     volatile List<Integer> handsOff = List.of();
-    volatile CopyState copy = CopyState.INTACT;
+    volatile ReplicaCondition condition = ReplicaCondition.INTACT;
     /** Each is a page of its own. */
     final List<Message.KeyState> hints = new ArrayList<>();
     /** Null for a version before 0.7, which also sends only the first page of its hints. */
@@ -212,7 +212,7 @@ final class FakeBackupNode implements AutoCloseable {
         if (uri.startsWith("/v1/restore") || uri.startsWith("/v1/buckets/")) {
             return Reply.json("{\"bucket\":\"b\"}");
         }
-        if (uri.startsWith("/v1/kv/" + FirstRestoreMark.BUCKET)) {
+        if (uri.startsWith("/v1/kv/" + FirstRestoreMarker.BUCKET)) {
             return restoreMark(asked);
         }
         if (uri.startsWith("/v1/kv/b?") || uri.equals("/v1/keys")) {
@@ -241,7 +241,7 @@ final class FakeBackupNode implements AutoCloseable {
                 HybridLogicalClock.firstOf(clock.millis()),
                 Content.value(Bytes.EMPTY, "text/plain"));
         put(
-                Key.of(FirstRestoreMark.BUCKET, path.substring(path.lastIndexOf('/') + 1)),
+                Key.of(FirstRestoreMarker.BUCKET, path.substring(path.lastIndexOf('/') + 1)),
                 VersionSet.EMPTY.put(CausalContext.EMPTY, mark));
         return Reply.json("{}");
     }
@@ -249,7 +249,7 @@ final class FakeBackupNode implements AutoCloseable {
     private Reply overview() {
         List<Integer> owned = IntStream.range(0, trees.size()).boxed().toList();
         String roots = owned.stream()
-                .filter(p -> copy == CopyState.INTACT)
+                .filter(p -> condition == ReplicaCondition.INTACT)
                 .map(p -> "{\"partition\":" + p + ",\"root\":\"" + root(p) + "\"}")
                 .collect(Collectors.joining(","));
         return Reply.json("{\"cluster\":\"" + cluster + "\",\"clusterId\":\"" + clusterId + "\",\"filters\":"
@@ -288,7 +288,7 @@ final class FakeBackupNode implements AutoCloseable {
     private Reply page(String request) {
         int partition = Integer.parseInt(request.substring(0, request.indexOf('?')));
         String[] headers = {
-            "Gramme-Copy: " + copy.text(),
+            "Gramme-Copy: " + condition.text(),
             "Gramme-Source: " + id + "/" + clusterId,
             "Gramme-Root: " + root(partition),
             "Gramme-Stamp: " + purgedFence,

@@ -15,7 +15,7 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
@@ -88,7 +88,7 @@ class IncompleteBackupTest {
         backUp(ExitStatus.OK);
         String good = last().name();
         node(2).close();
-        node(3).copy = CopyState.UNCHECKED;
+        node(3).condition = ReplicaCondition.UNCHECKED;
         node(3).put("only here");
 
         Run run = backUp(ExitStatus.FAILED, "--keep", "1s", "--keep-last", "1");

@@ -191,12 +191,12 @@ class LongBackupTest {
         second.owns = false;
         assertThat(read(sources)).isEqualTo(ALL);
         assertThat(records()).as("until then there is what others hold").isEqualTo(1);
-        assertThat(backup.members(PartitionRead::lacking)).containsExactly("n2");
+        assertThat(backup.members(PartitionRead::incomplete)).containsExactly("n2");
 
         first.ownedKeys.add("b");
         assertThat(read(sources()).isEmpty()).isTrue();
         assertThat(records()).isEqualTo(2);
-        assertThat(backup.members(PartitionRead::lacking)).isEmpty();
+        assertThat(backup.members(PartitionRead::incomplete)).isEmpty();
         assertThat(backup.warnings()).isEmpty();
     }
 

@@ -6,7 +6,7 @@ import dev.gramme.cli.ConnectionFlags;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tools.backup.chain.BlockReader;
@@ -120,7 +120,7 @@ class PartitionBackupTest {
             owner.put("b");
         }
         first.override = asked -> {
-            first.copy = asked.uri().contains("part=states") ? CopyState.UNCHECKED : first.copy;
+            first.condition = asked.uri().contains("part=states") ? ReplicaCondition.UNCHECKED : first.condition;
             return null;
         };
         Chain chain = Chain.open(
@@ -172,7 +172,7 @@ class PartitionBackupTest {
         first.override = asked -> {
             if (asked.uri().contains("part=states")) {
                 first.wipe(first.clusterId);
-                first.copy = CopyState.UNCHECKED;
+                first.condition = ReplicaCondition.UNCHECKED;
             }
             return null;
         };

@@ -91,7 +91,7 @@ class PruningTest {
     void a_backup_stays_while_it_is_read() throws Exception {
         Path path = backUp("b");
         StoredBackup oldest = oldest(path);
-        try (ReaderMark mark = oldest.markAsRead()) {
+        try (ReaderMarker marker = oldest.markAsRead()) {
             prune(path, () -> {});
             assertThat(Archives.isSound(oldest)).isTrue();
             assertThat(Manifest.names(Archives.in(path))).hasSize(2);
@@ -109,7 +109,7 @@ class PruningTest {
         prune(path, () -> Files.writeString(mark, ""));
         assertThat(Archives.isSound(oldest)).isTrue();
 
-        Files.setLastModifiedTime(mark, FileTime.from(Instant.now().minus(ReaderMark.LIFETIME.multipliedBy(2))));
+        Files.setLastModifiedTime(mark, FileTime.from(Instant.now().minus(ReaderMarker.LIFETIME.multipliedBy(2))));
         prune(path, () -> {});
         assertThat(Archives.isSound(oldest)).isFalse();
     }

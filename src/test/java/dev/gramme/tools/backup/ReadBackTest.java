@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.tools.ProgressLine;
 import dev.gramme.tools.location.Archive;
@@ -51,15 +51,15 @@ class ReadBackTest {
         store.workDirectory = directory;
         into.format = BackupPage.FORMAT;
         StoredBackup backup = Archives.last(archive);
-        RestoreRun run = new RestoreRun(
+        RestoreJob job = new RestoreJob(
                 into.client(),
-                new RestoreRun.Settings(scope, false, false, false, 1, Duration.ZERO),
+                new RestoreJob.Settings(scope, false, false, false, 1, Duration.ZERO),
                 backup,
                 backup.verify(scope, false),
                 new KeptKeys(directory, null),
                 new ProgressLine());
         store.bytesRead.reset();
-        run.run();
+        job.job();
         return into.asked().stream()
                         .filter(asked -> asked.uri().contains("check=true"))
                         .mapToLong(asked -> Long.parseLong(asked.header("Content-Length")))
@@ -95,7 +95,7 @@ class ReadBackTest {
     @Test
     void the_leaves_of_an_unchecked_disk_verify_nothing() throws Exception {
         backUp(KEYS);
-        node.copy = CopyState.UNCHECKED;
+        node.condition = ReplicaCondition.UNCHECKED;
 
         assertThat(restore(node, Archives.ALL)).isGreaterThanOrEqualTo(KEYS);
     }

@@ -123,8 +123,8 @@ class ScheduleSimulationTest {
         InstantSource local = fault == 0 && beforeLoss.isEmpty() ? wrong : store.clock;
         store.changesLeft.set(fault > 11 ? random.nextInt(22) : Integer.MAX_VALUE);
         try (Location.Lock lock = store.tryLock()) {
-            Manifest manifest = new BackupRun(node.client(), archive, false, 4, local)
-                    .run(lock, false, false)
+            Manifest manifest = new BackupJob(node.client(), archive, false, 4, local)
+                    .job(lock, false, false)
                     .manifest();
             new Pruning(archive, lock).run(manifest, RETENTION);
         } catch (IOException e) {
@@ -158,7 +158,7 @@ class ScheduleSimulationTest {
                     .hasMessageContaining("--backup " + lastGood);
         }
         Archives.states(Archives.open(archive, lastGood)).forEach(node::put);
-        new FirstRestoreMark(node.client(), FirstRestoreMark.nameOf("demo", "1")).recordCompletion(null);
+        new FirstRestoreMarker(node.client(), FirstRestoreMarker.nameOf("demo", "1")).recordCompletion(null);
         backUp(/* withFaults= */ false);
         assertThat(new BackupChoice(archive).named(null).manifest().name()).isEqualTo(made.lastKey());
     }

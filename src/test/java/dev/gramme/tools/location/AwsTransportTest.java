@@ -33,12 +33,12 @@ class AwsTransportTest {
         return new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
     }
 
-    private static ResponseInputStream put(Map<String, String> environment, String url, int patienceMillis)
+    private static ResponseInputStream put(Map<String, String> environment, String url, int timeoutMillis)
             throws IOException {
         return new AwsSettings(environment)
                 .transport()
                 .forAttempt(1)
-                .request(URI.create(url).toURL(), "PUT", Map.of(), new byte[0], 0, patienceMillis);
+                .request(URI.create(url).toURL(), "PUT", Map.of(), new byte[0], 0, timeoutMillis);
     }
 
     /** Answers one request, waits until the client hangs up, and returns the head of the request. */

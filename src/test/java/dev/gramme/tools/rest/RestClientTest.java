@@ -45,7 +45,7 @@ class RestClientTest {
             RestClient client = new ConnectionFlags()
                     .newClient()
                     .to("http://127.0.0.1:" + node.getAddress().getPort());
-            assertThat(client.send("/other", RestClient.DEFAULT_PATIENCE, request -> request)
+            assertThat(client.send("/other", RestClient.DEFAULT_TIMEOUT, request -> request)
                             .statusCode())
                     .isEqualTo(404);
 

@@ -19,7 +19,7 @@ class RetriesTest {
         return new ConnectionFlags()
                 .newClient()
                 .to(node.url())
-                .sendIdempotent("/", RestClient.DEFAULT_PATIENCE, retries, request -> request)
+                .sendIdempotent("/", RestClient.DEFAULT_TIMEOUT, retries, request -> request)
                 .statusCode();
     }
 

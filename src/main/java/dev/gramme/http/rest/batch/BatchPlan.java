@@ -21,7 +21,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of one {@code POST /v1/batch} after validation, in the groups in which {@link BatchRun} executes them.
+ * The operations of one {@code POST /v1/batch} after validation, in the groups in which {@link BatchJob} executes them.
  *
  * <p>An operation that is invalid, or for which the client lacks a permission, gets its error here and does not affect
  * the others. The remaining operations are collected by key, in the order of the request.

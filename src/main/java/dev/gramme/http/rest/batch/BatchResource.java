@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * of one key (its values with sort keys) together.
  *
  * <p>This class only reads the request. {@link BatchBody} parses it, {@link BatchPlan} validates and groups the
- * operations, and {@link BatchRun} executes them.
+ * operations, and {@link BatchJob} executes them.
  */
 @Path(BatchResource.PATH)
 @Produces(MediaType.WILDCARD)
@@ -96,7 +96,7 @@ public class BatchResource {
         });
     }
 
-    private BatchRun prepare(Bytes json, Query query, @Nullable String idempotencyKey, RoutingContext http) {
+    private BatchJob prepare(Bytes json, Query query, @Nullable String idempotencyKey, RoutingContext http) {
         BatchBody body = BatchBody.parse(json, BodyMemory.of(http)::require);
         if (idempotencyKey != null) {
             // Each operation gets the idempotency key "KEY/POSITION". This throws if the longest would be too long.
@@ -104,11 +104,11 @@ public class BatchResource {
                     idempotencyKey + '/' + Math.max(0, body.operations().size() - 1));
         }
         BatchPlan plan = new BatchPlan(body, query.options(), idempotencyKey, http, buckets, limits.keyBytes());
-        BatchRun run =
-                new BatchRun(plan, query.asJson(), http, coordinator, reads, writes, idempotencyKeys, limits, outcomes);
+        BatchJob job =
+                new BatchJob(plan, query.asJson(), http, coordinator, reads, writes, idempotencyKeys, limits, outcomes);
         // One line for each permission and bucket, however many operations lack it.
         plan.missingPermissions().forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
-        return run;
+        return job;
     }
 
     /** A batch may always hold one value of the largest size, in Base64. */

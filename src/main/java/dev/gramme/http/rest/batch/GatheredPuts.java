@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /**
  * Collects the puts of one REST batch to several records of the same key, so that each replica receives and stores them
  * together. A record is a value under a key and a sort key, and all records of a key have the same replicas.
- * {@link BatchRun} gives these operations an instance of this class in place of the batch's context.
+ * {@link BatchJob} gives these operations an instance of this class in place of the batch's context.
  *
  * <p>It holds each put back until every record has either reached a put or finished, and then sends all of them in one
  * call. So a put that needs a read first, for a condition, is still stored with the others. All other requests pass

@@ -9,7 +9,7 @@ import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.Reservation;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.catalogue.CatalogueReplica;
 import dev.gramme.protocol.paging.KeyListing;
@@ -46,7 +46,7 @@ public final class StrongBuckets {
     /** Sets the properties if the bucket is empty, and waits until the members that are up have them. */
     Uni<BucketProperties> makeStrong(BucketProperties strong, Set<BucketProperty<?>> named) {
         BucketProperties before = buckets.properties(strong.bucket());
-        Function<AbsentMembers, Optional<Objection>> rule = absent -> absent.objectionToStrong(before);
+        Function<AbsentMembers, Optional<Rejection>> rule = absent -> absent.rejectionOfStrong(before);
         return requireMembers(rule, strong.bucket() + " can't become strong now")
                 .call(absent -> refuseUnlessEmpty(everyKeyOf(before, absent)))
                 .chain(() -> setAndConfirm(strong, named, rule, "is strong"));
@@ -54,16 +54,16 @@ public final class StrongBuckets {
 
     Uni<BucketProperties> beginStream(BucketProperties streamed, Set<BucketProperty<?>> named) {
         BucketProperties before = buckets.properties(streamed.bucket());
-        Function<AbsentMembers, Optional<Objection>> rule = absent -> absent.objectionToStream(before);
+        Function<AbsentMembers, Optional<Rejection>> rule = absent -> absent.rejectionOfStream(before);
         return requireMembers(rule, streamed.bucket() + " can't begin a stream now")
                 .chain(() -> setAndConfirm(streamed, named, rule, "has a stream"));
     }
 
-    private Uni<AbsentMembers> requireMembers(Function<AbsentMembers, Optional<Objection>> rule, String refusal) {
+    private Uni<AbsentMembers> requireMembers(Function<AbsentMembers, Optional<Rejection>> rule, String refusal) {
         return announceToMembers()
-                .invoke(absent -> rule.apply(absent).ifPresent(objection -> {
+                .invoke(absent -> rule.apply(absent).ifPresent(rejection -> {
                     throw ProblemKind.UNAVAILABLE.failed(
-                            "the bucket " + refusal + ": " + objection.reason(),
+                            "the bucket " + refusal + ": " + rejection.reason(),
                             "Bring these members back, and try again. `gramme doctor` says why they are away.");
                 }));
     }
@@ -75,24 +75,24 @@ public final class StrongBuckets {
     private Uni<BucketProperties> setAndConfirm(
             BucketProperties wanted,
             Set<BucketProperty<?>> named,
-            Function<AbsentMembers, Optional<Objection>> rule,
+            Function<AbsentMembers, Optional<Rejection>> rule,
             String result) {
         BucketProperties before = buckets.properties(wanted.bucket());
         return finishEarlierStream(wanted, named)
                 .chain(() -> buckets.set(wanted, named))
                 .call(() -> announceToMembers().chain(absent -> {
-                    Optional<Objection> objection = rule.apply(absent);
-                    if (objection.isPresent()) {
-                        throw unconfirmed(wanted.bucket(), result, objection.get());
+                    Optional<Rejection> rejection = rule.apply(absent);
+                    if (rejection.isPresent()) {
+                        throw unconfirmed(wanted.bucket(), result, rejection.get());
                     }
                     return NewStreams.awaitLeases(absent, before);
                 }));
     }
 
-    private static RuntimeException unconfirmed(String bucket, String result, Objection objection) {
+    private static RuntimeException unconfirmed(String bucket, String result, Rejection rejection) {
         return Problem.of(
                         ProblemKind.INDETERMINATE,
-                        "the bucket " + bucket + " " + result + " now, but " + objection.reason())
+                        "the bucket " + bucket + " " + result + " now, but " + rejection.reason())
                 .withHint("Use the bucket when GET /v1/buckets/" + bucket + " shows the change on every member.")
                 .withOutcome(Problem.INDETERMINATE)
                 .toException();
@@ -105,9 +105,9 @@ public final class StrongBuckets {
             return Uni.createFrom().voidItem();
         }
         // A change that is going to be refused must not end the stream.
-        Optional<Objection> objection = CatalogueReplica.objection(wanted, named, buckets.replicas());
-        if (objection.isPresent()) {
-            throw new IllegalArgumentException(objection.get().reason());
+        Optional<Rejection> rejection = CatalogueReplica.rejection(wanted, named, buckets.replicas());
+        if (rejection.isPresent()) {
+            throw new IllegalArgumentException(rejection.get().reason());
         }
         Uni<BucketProperties> ended = present.stream() == null
                 ? Uni.createFrom().item(present)

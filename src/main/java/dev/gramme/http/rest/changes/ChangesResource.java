@@ -211,15 +211,15 @@ public class ChangesResource {
          * memory try again while their clients are willing to wait.
          *
          * @param waitMillis how long to wait for events
-         * @param patienceMillis how long to wait for memory
+         * @param timeoutMillis how long to wait for memory
          */
         Uni<Reply> answer(
-                Position from, int waitMillis, int patienceMillis, Function<ChangesOutcome.Found, Reply> encoding) {
+                Position from, int waitMillis, int timeoutMillis, Function<ChangesOutcome.Found, Reply> encoding) {
             // One request at a time is allowed to exceed a memory budget. If an earlier read of this event stream took
             // that exemption, it is given up here, so that others can have it during the wait.
             BodyMemory.Share share = BodyMemory.of(http).forStream();
             share.yieldExemptions();
-            long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+            long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
             Uni<Reply> attempt = BodyMemory.during(
                     share,
                     memory -> read(from, waitMillis, memory)

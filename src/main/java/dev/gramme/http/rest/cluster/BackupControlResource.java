@@ -6,7 +6,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.rest.RequestOptionsParser;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.runtime.beans.Backups;
 import io.smallrye.mutiny.Uni;
@@ -62,7 +62,7 @@ public class BackupControlResource {
                     .map(reply -> Reply.json(
                             200,
                             new SnapshotState(
-                                    Objection.toText(reply.obstacle()), reply.ringVersion(), reply.majority())));
+                                    Rejection.toText(reply.obstacle()), reply.ringVersion(), reply.majority())));
         });
     }
 

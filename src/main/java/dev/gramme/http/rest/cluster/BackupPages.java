@@ -202,7 +202,7 @@ final class BackupPages {
             reply.header(BackupResource.ROOT, Long.toHexString(answer.root()));
         }
         if (part != BackupSection.HINTS) {
-            reply.header(BackupResource.COPY, answer.copy().text());
+            reply.header(BackupResource.COPY, answer.condition().text());
         }
         if (!answer.page().complete()) {
             reply.header(

@@ -15,7 +15,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.BackupSection;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.sources.MergedCatalogue;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -78,7 +78,7 @@ public class BackupResource {
     /** The root of the Merkle tree over what the node holds of the partition, in hexadecimal digits. */
     static final String ROOT = "Gramme-Root";
 
-    /** The {@link CopyState} of the partition at this node. */
+    /** The {@link ReplicaCondition} of the partition at this node. */
     static final String COPY = "Gramme-Copy";
 
     /** The ids of this node and its cluster, by which a backup notices a restart on another volume. */
@@ -145,7 +145,7 @@ public class BackupResource {
                     List<PartitionRoot> roots = new ArrayList<>();
                     for (int i = 0; i < answers.size(); i++) {
                         BackupReply answer = answers.get(i);
-                        if (answer.root() != null && answer.copy() == CopyState.INTACT) {
+                        if (answer.root() != null && answer.condition() == ReplicaCondition.INTACT) {
                             String root = Long.toHexString(answer.root());
                             roots.add(new PartitionRoot(
                                     owned.get(i),

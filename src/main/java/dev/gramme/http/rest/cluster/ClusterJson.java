@@ -111,7 +111,7 @@ final class ClusterJson {
                 member.bridge(),
                 member.http(),
                 member.liveness().name().toLowerCase(Locale.ROOT),
-                member.standing().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                member.servingState().name().toLowerCase(Locale.ROOT).replace('_', '-'),
                 member.writable(),
                 member.lastHeardMillis(),
                 topology.members().contains(member.id()),

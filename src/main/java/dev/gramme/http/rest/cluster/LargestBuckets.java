@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 final class LargestBuckets {
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int PATIENCE_SECONDS = 2;
+    private static final int TIMEOUT_SECONDS = 2;
     private static final int KEPT = 100;
     private static final int SHOWN = 3;
 
@@ -63,7 +63,7 @@ final class LargestBuckets {
                     })
                     .subscribeAsCompletionStage();
         }
-        return estimate.copy().completeOnTimeout(latest, PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return estimate.copy().completeOnTimeout(latest, TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private Uni<List<BucketSize>> read(int partitions, String after, List<BucketSize> before) {

@@ -15,7 +15,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RetriedWrite;
 import dev.gramme.model.request.UnconfirmedMiss;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.RetryWindow;
@@ -133,7 +133,7 @@ final class ConditionalWrite {
                     .map(kept -> KvReplies.of(retried.outcome(kept, w), command, uri, contexts, done));
         }
         if (command.options().attempt() instanceof AttemptTimes attempt) {
-            attempt.objection(read.versions(), policy, RetryWindow.DEFAULT, read.atMillis())
+            attempt.rejection(read.versions(), policy, RetryWindow.DEFAULT, read.atMillis())
                     .ifPresent(ConditionalWrite::refuseLate);
         }
         checkConditions(command, read, read.visible().values());
@@ -149,7 +149,7 @@ final class ConditionalWrite {
             checkConditions(command, read, EntityTag.named(read, ConflictPolicy.MERGE));
         }
         if (command.options().attempt() instanceof AttemptTimes attempt) {
-            attempt.objectionToReplacing(read.versions(), read.atMillis()).ifPresent(ConditionalWrite::refuseLate);
+            attempt.rejectionOfReplacing(read.versions(), read.atMillis()).ifPresent(ConditionalWrite::refuseLate);
         }
         // Each version holds the whole document, so even a hedged change can spare none of them.
         CausalContext seen = isContextExact(command)
@@ -189,7 +189,7 @@ final class ConditionalWrite {
         return conditions.namesNoValue() && !command.seen().isEmpty();
     }
 
-    private static void refuseLate(Objection why) {
+    private static void refuseLate(Rejection why) {
         throw ProblemReply.of(Failure.LATE_ATTEMPT, why.reason()).toException();
     }
 }

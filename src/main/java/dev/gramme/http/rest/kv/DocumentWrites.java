@@ -162,8 +162,8 @@ public final class DocumentWrites {
     /** Clients recognise this refusal, like that of an older node, by its type and the word {@code asTimes}. */
     public static void checkMembersSupport(Change change, Buckets buckets) {
         if (change.comparesTimes()) {
-            buckets.view().objectionTo("asTimes", Formats.TIME_CONDITIONS).ifPresent(objection -> {
-                throw ProblemKind.BAD_BODY.failed(objection.reason(), "Until then, leave it out to compare text.");
+            buckets.view().rejectionOf("asTimes", Formats.TIME_CONDITIONS).ifPresent(rejection -> {
+                throw ProblemKind.BAD_BODY.failed(rejection.reason(), "Until then, leave it out to compare text.");
             });
         }
     }

@@ -179,15 +179,15 @@ public final class KvReplies {
      * or the expired value.
      */
     private static Reply absent(GetOutcome.Read read, Key key, String uri, VectorClocks contexts) {
-        Map<String, Boolean> mark = read.isConfirmed() ? Map.of() : Map.of("unconfirmed", true);
+        Map<String, Boolean> flags = read.isConfirmed() ? Map.of() : Map.of("unconfirmed", true);
         if (read.versions().isEmpty()) {
             Problem missing = neverWritten(key);
-            return ProblemReply.of(read.isConfirmed() ? missing : missing.withHint(NO_OWNER.hint()), uri, mark);
+            return ProblemReply.of(read.isConfirmed() ? missing : missing.withHint(NO_OWNER.hint()), uri, flags);
         }
         boolean expired =
                 read.visible().siblings().size() < read.versions().siblings().size();
         Problem gone = Problem.of(ProblemKind.KEY_NOT_FOUND, (expired ? "expired: " : "deleted: ") + key);
-        return ProblemReply.of(gone, uri, mark).header(ContextHeader.NAME, ContextHeader.encode(read, key, contexts));
+        return ProblemReply.of(gone, uri, flags).header(ContextHeader.NAME, ContextHeader.encode(read, key, contexts));
     }
 
     /**

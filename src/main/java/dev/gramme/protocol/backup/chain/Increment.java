@@ -42,21 +42,21 @@ public final class Increment {
     }
 
     /** Keeps the chain's state of a key if all its copies have that digest. Otherwise the state must be offered. */
-    public boolean keepIfUnchanged(List<Message.KeyState> copies) {
-        Message.KeyState first = copies.getFirst();
-        return copies.stream().allMatch(copy -> copy.digest() == first.digest()) && before.tickOff(first, partitions);
+    public boolean keepIfUnchanged(List<Message.KeyState> replicas) {
+        Message.KeyState first = replicas.getFirst();
+        return replicas.stream().allMatch(replica -> replica.digest() == first.digest()) && before.tickOff(first, partitions);
     }
 
     /** Merges the states of a key, as anti-entropy would. */
-    public static Message.KeyState merged(List<Message.KeyState> copies) {
-        if (copies.size() == 1) {
-            return copies.getFirst();
+    public static Message.KeyState merged(List<Message.KeyState> replicas) {
+        if (replicas.size() == 1) {
+            return replicas.getFirst();
         }
-        VersionSet state = copies.stream()
+        VersionSet state = replicas.stream()
                 .map(Message.KeyState::state)
                 .reduce(VersionSet::mergeAndRemember)
                 .orElseThrow();
-        return new Message.KeyState(copies.getFirst().key(), StateDigest.of(state), state);
+        return new Message.KeyState(replicas.getFirst().key(), StateDigest.of(state), state);
     }
 
     /** Takes the merged state of a key, and returns whether the new file must store it. */

@@ -15,7 +15,7 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.strong.RestoredVersions;
 import dev.gramme.protocol.strong.StrongKeyMachine;
-import dev.gramme.protocol.transaction.TransactionRecord;
+import dev.gramme.protocol.transaction.TransactionStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BackedUpTransactions {
     /** The version that a decided transaction gives to one of its keys. */
-    private record Write(Key recordKey, Version version) {}
+    private record Write(Key statusKey, Version version) {}
 
     private final SortedMap<Key, List<Write>> writes = new TreeMap<>();
     /** The backup's states of the keys in {@link #writes}. */
@@ -52,16 +52,16 @@ public final class BackedUpTransactions {
     /** The decided records whose releases had begun. */
     private final Set<Key> committed = new HashSet<>();
 
-    private boolean hasRecords;
+    private boolean hasStatusKeys;
     private long lastCommitMillis;
 
     /** Returns null unless this is a well-formed transaction record. */
-    private static TransactionRecord.@Nullable Stored decode(Message.KeyState keyState) {
+    private static TransactionStatus.@Nullable Stored decode(Message.KeyState keyState) {
         Version value = keyState.key().bucket().equals(Catalogue.TRANSACTIONS)
                 ? keyState.state().latestValue()
                 : null;
         try {
-            return value == null ? null : TransactionRecord.Stored.decode(keyState.key(), value);
+            return value == null ? null : TransactionStatus.Stored.decode(keyState.key(), value);
         } catch (MalformedException | IllegalArgumentException notWrittenByGramme) {
             return null;
         }
@@ -69,24 +69,24 @@ public final class BackedUpTransactions {
 
     /** Whether this is the record of an ended transaction that may still be retried. Nodes restore no others. */
     public static boolean answersRetries(Message.KeyState keyState, long wallMillis) {
-        TransactionRecord.Stored stored = decode(keyState);
+        TransactionStatus.Stored stored = decode(keyState);
         return stored != null
                 && keyState.state().siblings().size() == 1
-                && stored.record().equals(stored.record().ended())
+                && stored.status().equals(stored.status().ended())
                 && StrongKeyMachine.versionOf(keyState.state()).content().expiresMillis() > wallMillis;
     }
 
     void add(Message.KeyState keyState) {
-        TransactionRecord.Stored stored = decode(keyState);
+        TransactionStatus.Stored stored = decode(keyState);
         if (stored == null) {
             return;
         }
-        hasRecords = true;
-        if (stored.record().state() != TransactionRecord.State.OPEN
-                && !stored.record().digest().isEmpty()) {
+        hasStatusKeys = true;
+        if (stored.status().state() != TransactionStatus.State.OPEN
+                && !stored.status().digest().isEmpty()) {
             lastCommitMillis = Math.max(lastCommitMillis, HybridLogicalClock.millis(stored.time()));
         }
-        for (TransactionRecord.Release release : stored.record().releases()) {
+        for (TransactionStatus.Release release : stored.status().releases()) {
             Content content = release.action().content();
             if (content != null) {
                 Dot dot = release.action().lock();
@@ -102,8 +102,8 @@ public final class BackedUpTransactions {
      *
      * @param lock the id of the key's lock, which is also the dot of the new version
      */
-    private static long timeOf(Dot lock, TransactionRecord.Stored stored) {
-        return stored.record().outcomes().stream()
+    private static long timeOf(Dot lock, TransactionStatus.Stored stored) {
+        return stored.status().outcomes().stream()
                 .mapToLong(outcome -> outcome instanceof PutOutcome.Written written
                                 && written.dot().equals(lock)
                         ? written.time()
@@ -111,8 +111,8 @@ public final class BackedUpTransactions {
                 .reduce(stored.time(), Math::max);
     }
 
-    public boolean hasRecords() {
-        return hasRecords;
+    public boolean hasStatusKeys() {
+        return hasStatusKeys;
     }
 
     /** When the last transaction with writes was decided or ended, in milliseconds since the epoch; 0 if none was. */
@@ -142,7 +142,7 @@ public final class BackedUpTransactions {
             states.put(keyState.key(), keyState.state());
             Version found = StrongKeyMachine.versionOf(keyState.state());
             if (found.dot().equals(write.version.dot()) || (isOfAllMembers && !precedes(found, write.version))) {
-                committed.add(write.recordKey);
+                committed.add(write.statusKey);
             }
         }
     }
@@ -153,17 +153,17 @@ public final class BackedUpTransactions {
 
     /** Returns the state to restore for a transaction record; empty if it is left out. */
     Optional<Message.KeyState> ended(Message.KeyState keyState) {
-        TransactionRecord.Stored stored = decode(keyState);
+        TransactionStatus.Stored stored = decode(keyState);
         if (stored == null) {
             return Optional.empty();
         }
         // No key shows that this transaction has committed. Unless it had ended, it may still have been aborted, so its
         // record is left out, and a retry runs it again.
         if (!committed.contains(keyState.key())) {
-            return stored.record().state() == TransactionRecord.State.ENDED ? Optional.of(keyState) : Optional.empty();
+            return stored.status().state() == TransactionStatus.State.ENDED ? Optional.of(keyState) : Optional.empty();
         }
         Content ended =
-                stored.record().ended().encode(stored.rememberedMillis(), HybridLogicalClock.millis(stored.time()));
+                stored.status().ended().encode(stored.rememberedMillis(), HybridLogicalClock.millis(stored.time()));
         return Optional.of(with(keyState.key(), keyState.state(), new Version(stored.version(), stored.time(), ended)));
     }
 
@@ -173,7 +173,7 @@ public final class BackedUpTransactions {
         writes.forEach((key, all) -> {
             VersionSet state = states.getOrDefault(key, VersionSet.EMPTY);
             all.stream()
-                    .filter(write -> committed.contains(write.recordKey))
+                    .filter(write -> committed.contains(write.statusKey))
                     .map(Write::version)
                     .max(Comparator.comparingLong(Version::time))
                     .filter(version -> precedes(StrongKeyMachine.versionOf(state), version))

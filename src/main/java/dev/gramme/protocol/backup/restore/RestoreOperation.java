@@ -10,7 +10,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.PurgeFence;
@@ -153,13 +153,13 @@ public final class RestoreOperation {
         if (!replica.isWritable()) {
             return new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node takes no writes now");
         }
-        Optional<Objection> objection = Admission.objectionToLists(cluster);
+        Optional<Rejection> rejection = Admission.rejectionOfLists(cluster);
         for (Message.KeyState each : keyStates) {
-            if (objection.isPresent() && DocumentState.hasLists(each.state())) {
+            if (rejection.isPresent() && DocumentState.hasLists(each.state())) {
                 return new RestoreOutcome(
                         Failure.UNAVAILABLE,
                         "the backup has appended elements, and "
-                                + objection.get().reason());
+                                + rejection.get().reason());
             }
             if (each.state().register() != null && cluster.policy(each.key()) != ConflictPolicy.STRONG) {
                 String detail = "the bucket " + each.key().bucket() + " is strong in the backup, but not at this node";
@@ -266,7 +266,7 @@ public final class RestoreOperation {
     private void storeTransactions(Page page, List<Message.KeyState> keyStates, EventContext context) {
         if (context.cluster()
                 .view()
-                .objectionTo("a transaction", Formats.TRANSACTIONS)
+                .rejectionOf("a transaction", Formats.TRANSACTIONS)
                 .isEmpty()) {
             keyStates.stream()
                     .filter(each -> BackedUpTransactions.answersRetries(
@@ -333,7 +333,7 @@ public final class RestoreOperation {
         // The backup's state may have a plain past, which an older proposer could not decode. The key keeps its own
         // anyway, so leave it out.
         Action.Restore restore = new Action.Restore(
-                Register.withoutPlainPast(keyState.state()),
+                Register.withoutPreConsensusHistory(keyState.state()),
                 BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST,
                 page.options.isForeign());
         int sizeBytes = StateCodec.sizeHint(keyState.state());

@@ -219,7 +219,7 @@ public final class RestorePlan {
 
     /** Whether the outcomes of transactions are restored. */
     public boolean hasTransactions() {
-        return restoresTransactions && backup.transactions().hasRecords();
+        return restoresTransactions && backup.transactions().hasStatusKeys();
     }
 
     /** Whether states go into strong buckets. */

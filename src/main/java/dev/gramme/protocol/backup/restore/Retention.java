@@ -75,7 +75,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
     }
 
     /** @param beforeLoss the backups that are old enough, but stay because they may have data that was lost */
-    public record Verdict(List<String> expired, List<String> beforeLoss) {}
+    public record Decision(List<String> expired, List<String> beforeLoss) {}
 
     /**
      * A backup expires if both clocks find it too old, enough good ones follow it, and one of these is at least as
@@ -83,7 +83,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
      *
      * @param all the oldest first. The last has just been made, and tells the time
      */
-    public Verdict judge(List<Backup> all, Set<String> beingRead) {
+    public Decision judge(List<Backup> all, Set<String> beingRead) {
         List<String> expired = new ArrayList<>();
         List<String> beforeLoss = new ArrayList<>();
         Backup newest = all.getLast();
@@ -109,7 +109,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
                 expired.add(backup.name);
             }
         }
-        return new Verdict(expired, beforeLoss);
+        return new Decision(expired, beforeLoss);
     }
 
     /**

@@ -3,7 +3,7 @@ package dev.gramme.protocol.backup.snapshot;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.core.EventContext;
@@ -60,7 +60,7 @@ public final class LoopSnapshot {
     private SavedStates saved = new SavedStates();
     private long id;
     /** Why there is no snapshot; empty while there is one. */
-    private Optional<Objection> failure = Objection.of("it has no snapshot");
+    private Optional<Rejection> failure = Rejection.of("it has no snapshot");
 
     /** The topology's epoch when the snapshot began. */
     private long epoch;
@@ -90,13 +90,13 @@ public final class LoopSnapshot {
      */
     public SnapshotReply step(long snapshot, SnapshotStep step, long allowedBytes, EventContext event) {
         Topology topology = event.cluster().view().topology();
-        Optional<Objection> obstacle;
+        Optional<Rejection> obstacle;
         if (state != State.NONE && snapshot != id) {
-            obstacle = Objection.of("another consistent backup is running");
+            obstacle = Rejection.of("another consistent backup is running");
         } else if (step == SnapshotStep.HOLD) {
             obstacle = obstacle(topology);
         } else if (snapshot != id && step != SnapshotStep.WATCH) {
-            obstacle = Objection.of("the snapshot was lost in a restart");
+            obstacle = Rejection.of("the snapshot was lost in a restart");
         } else {
             if (snapshot != id) {
                 watch(snapshot, allowedBytes, topology);
@@ -112,14 +112,14 @@ public final class LoopSnapshot {
     }
 
     /** Returns why no snapshot can begin now, such as a decided transaction that is still writing; empty if one can. */
-    private Optional<Objection> obstacle(Topology topology) {
+    private Optional<Rejection> obstacle(Topology topology) {
         if (topology.target() != null) {
-            return Objection.of(SnapshotReply.RING_CHANGES);
+            return Rejection.of(SnapshotReply.RING_CHANGES);
         }
         if (isRebuilding(topology)) {
-            return Objection.of(LOST_DATA);
+            return Rejection.of(LOST_DATA);
         }
-        return sweep.mayKnowDecision() ? Objection.of(SnapshotReply.BUSY) : Optional.empty();
+        return sweep.mayKnowDecision() ? Rejection.of(SnapshotReply.BUSY) : Optional.empty();
     }
 
     private void watch(long snapshot, long allowedBytes, Topology topology) {
@@ -162,15 +162,15 @@ public final class LoopSnapshot {
      * Must see each entry of the commit log before the store does. It saves the old states of strong keys, which are
      * those with a register.
      */
-    public void beforeWrite(List<Mutation> record) {
-        for (int i = 0; state != State.NONE && i < record.size(); i++) {
-            if (record.get(i) instanceof Mutation.SetState set && set.state().register() != null) {
+    public void beforeWrite(List<Mutation> logEntry) {
+        for (int i = 0; state != State.NONE && i < logEntry.size(); i++) {
+            if (logEntry.get(i) instanceof Mutation.SetState set && set.state().register() != null) {
                 try {
                     beforeWrite(set, () -> store.read(set.partition(), set.key()));
                 } catch (UnreadableException e) {
                     giveUp("a partition can't be read");
                 }
-            } else if (record.get(i) instanceof Mutation.Purge purge
+            } else if (logEntry.get(i) instanceof Mutation.Purge purge
                     && purge.keys().stream()
                             .map(KeyDigest::key)
                             .anyMatch(key -> !Entries.isHidden(key.bucket()) && saved.hadValue(key))) {
@@ -213,7 +213,7 @@ public final class LoopSnapshot {
     private void giveUp(String why) {
         if (state != State.NONE) {
             state = State.NONE;
-            failure = Objection.of(why);
+            failure = Rejection.of(why);
             saved = new SavedStates();
         }
     }

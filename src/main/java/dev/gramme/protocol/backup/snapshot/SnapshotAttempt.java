@@ -1,6 +1,6 @@
 package dev.gramme.protocol.backup.snapshot;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.message.Message;
 import java.util.Collections;
@@ -55,7 +55,7 @@ public final class SnapshotAttempt {
     }
 
     /** Returns why there is no snapshot; empty if the {@link #participants} have one. */
-    public Optional<Objection> take(Members members) {
+    public Optional<Rejection> take(Members members) {
         drain(members);
         step(members, SnapshotStep.WATCH);
         step(members, SnapshotStep.CUT);
@@ -64,10 +64,10 @@ public final class SnapshotAttempt {
         members.ask(all, SnapshotStep.KEEP);
         // Successful replies differ only if the members use different rings.
         if (confirmed.stream().distinct().count() > 1) {
-            return Objection.of(SnapshotReply.RING_CHANGES);
+            return Rejection.of(SnapshotReply.RING_CHANGES);
         }
         confirmed.forEach(reply -> majority = reply.majority());
-        return hasMajorities(owners) ? Optional.empty() : Objection.of(describeObstacles());
+        return hasMajorities(owners) ? Optional.empty() : Rejection.of(describeObstacles());
     }
 
     /** Holds back new transactions, and waits a moment for the running ones to end. */
@@ -111,11 +111,11 @@ public final class SnapshotAttempt {
      *
      * @param contributors for each partition, the owners that the backup has read
      */
-    public Optional<Objection> verify(Members members, List<List<String>> contributors) {
+    public Optional<Rejection> verify(Members members, List<List<String>> contributors) {
         int read = participants.size();
         return step(members, SnapshotStep.KEEP).size() == read && hasMajorities(contributors)
                 ? Optional.empty()
-                : Objection.of(describeObstacles());
+                : Rejection.of(describeObstacles());
     }
 
     private boolean hasMajorities(List<List<String>> ofPartitions) {

@@ -1,6 +1,6 @@
 package dev.gramme.protocol.backup.snapshot;
 
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,12 +13,12 @@ import java.util.Optional;
  * @param ringVersion of the ring that is in force at the answering node
  * @param majority how many replicas of a partition are a majority in that ring
  */
-public record SnapshotReply(Optional<Objection> obstacle, long ringVersion, int majority) {
+public record SnapshotReply(Optional<Rejection> obstacle, long ringVersion, int majority) {
     static final String BUSY = "transactions were still committing";
     static final String RING_CHANGES = "the ring is changing";
 
     public static SnapshotReply failed(String obstacle) {
-        return new SnapshotReply(Objection.of(obstacle), 0, 0);
+        return new SnapshotReply(Rejection.of(obstacle), 0, 0);
     }
 
     /**
@@ -41,7 +41,7 @@ public record SnapshotReply(Optional<Objection> obstacle, long ringVersion, int 
 
     /** Whether transactions were still committing. The REST API has no code for that, so this compares the text. */
     boolean isBusy() {
-        return obstacle.equals(Objection.of(BUSY));
+        return obstacle.equals(Rejection.of(BUSY));
     }
 
     public boolean isOk() {

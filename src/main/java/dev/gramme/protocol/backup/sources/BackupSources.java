@@ -2,7 +2,7 @@ package dev.gramme.protocol.backup.sources;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -128,24 +128,24 @@ public final class BackupSources {
      * member has a later ring. The named node's half may then have been removed by force and have missed all writes
      * since, so it takes a majority.
      */
-    boolean areEnough(int partition, Map<NodeId, CopyState> copies) {
-        return count(settled, partition, copies, CopyState.INTACT)
+    boolean areEnough(int partition, Map<NodeId, ReplicaCondition> conditions) {
+        return count(settled, partition, conditions, ReplicaCondition.INTACT)
                         >= (isRingDisputed ? settled.majority() : half(settled))
                 && proposed.stream()
-                        .allMatch(ring -> count(ring, partition, copies, CopyState.RECEIVING) >= half(ring));
+                        .allMatch(ring -> count(ring, partition, conditions, ReplicaCondition.RECEIVING) >= half(ring));
     }
 
-    boolean areMajority(int partition, Map<NodeId, CopyState> copies) {
-        return count(settled, partition, copies, CopyState.INTACT) >= settled.majority();
+    boolean areMajority(int partition, Map<NodeId, ReplicaCondition> conditions) {
+        return count(settled, partition, conditions, ReplicaCondition.INTACT) >= settled.majority();
     }
 
     private static int half(Ring ring) {
         return Math.max(1, Math.ceilDiv(ring.ownersPerPartition(), 2));
     }
 
-    private static long count(Ring ring, int partition, Map<NodeId, CopyState> copies, CopyState worst) {
+    private static long count(Ring ring, int partition, Map<NodeId, ReplicaCondition> conditions, ReplicaCondition worst) {
         return ring.owners(partition).stream()
-                .filter(owner -> copies.get(owner) instanceof CopyState copy && copy.compareTo(worst) <= 0)
+                .filter(owner -> conditions.get(owner) instanceof ReplicaCondition condition && condition.compareTo(worst) <= 0)
                 .count();
     }
 }

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.backup.sources;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.PageFences;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,7 +35,7 @@ public final class PartitionRead {
     /** The owners that hold the same, so that reading one of them is enough. */
     private final Map<Long, List<NodeId>> byRoot = new LinkedHashMap<>();
     /** The copies that the backup gets, from their own owners or from others with the same root. */
-    private final Map<NodeId, CopyState> copies = new TreeMap<>();
+    private final Map<NodeId, ReplicaCondition> conditions = new TreeMap<>();
 
     private final Set<NodeId> failed = new TreeSet<>();
     private final Set<NodeId> withUnreadHints = new TreeSet<>();
@@ -86,9 +86,9 @@ public final class PartitionRead {
         return null;
     }
 
-    public void answered(NodeId owner, long root, CopyState copy) {
+    public void answered(NodeId owner, long root, ReplicaCondition condition) {
         byRoot.computeIfAbsent(root, first -> new ArrayList<>()).add(owner);
-        copies.put(owner, copy);
+        conditions.put(owner, condition);
     }
 
     /** Returns the different roots with which owners have answered. */
@@ -105,64 +105,64 @@ public final class PartitionRead {
     }
 
     /** Whether an owner's pages came from a worse copy than its root, as after a restart. Then it has failed. */
-    public boolean hasWorsened(NodeId owner, CopyState ofPages) {
-        return ofPages.compareTo(Objects.requireNonNull(copies.get(owner))) > 0;
+    public boolean hasWorsened(NodeId owner, ReplicaCondition ofPages) {
+        return ofPages.compareTo(Objects.requireNonNull(conditions.get(owner))) > 0;
     }
 
     /** Notes that an owner has not delivered its root or its states. Returns whether another one has the same. */
     public boolean failed(NodeId owner) {
         failed.add(owner);
         if (readsEveryOwner) {
-            copies.remove(owner);
+            conditions.remove(owner);
         }
         byRoot.values().stream()
                 .filter(failed::containsAll)
                 .flatMap(List::stream)
-                .forEach(copies::remove);
-        return copies.containsKey(owner);
+                .forEach(conditions::remove);
+        return conditions.containsKey(owner);
     }
 
     /** Whether the read has every write that a majority of the partition's owners had acknowledged. */
     public boolean isComplete() {
-        return sources.isOfOneNode() ? !copies.isEmpty() && lacking().isEmpty() : sources.areEnough(partition, copies);
+        return sources.isOfOneNode() ? !conditions.isEmpty() && incomplete().isEmpty() : sources.areEnough(partition, conditions);
     }
 
     /** Returns the members that may hold writes which this read has missed. */
-    public SortedSet<NodeId> lacking() {
-        SortedSet<NodeId> lacking = new TreeSet<>(failed);
-        lacking.addAll(sources.handingOff(partition));
-        lacking.removeAll(copies.keySet());
-        lacking.addAll(withUnreadHints);
-        lacking.addAll(outdated);
-        lacking.addAll(sources.absent());
-        return lacking;
+    public SortedSet<NodeId> incomplete() {
+        SortedSet<NodeId> incomplete = new TreeSet<>(failed);
+        incomplete.addAll(sources.handingOff(partition));
+        incomplete.removeAll(conditions.keySet());
+        incomplete.addAll(withUnreadHints);
+        incomplete.addAll(outdated);
+        incomplete.addAll(sources.absent());
+        return incomplete;
     }
 
     /** Whether the read has every acknowledged write. */
     public boolean isOfAllMembers() {
-        return !sources.isOfOneNode() && isComplete() && lacking().isEmpty();
+        return !sources.isOfOneNode() && isComplete() && incomplete().isEmpty();
     }
 
     /** Returns the owners whose copies the backup has. */
-    public List<NodeId> copies() {
-        return List.copyOf(copies.keySet());
+    public List<NodeId> conditions() {
+        return List.copyOf(conditions.keySet());
     }
 
-    /** Returns those of the {@link #copies()} that are in this state. */
-    public List<NodeId> copies(CopyState state) {
-        return copies.keySet().stream()
-                .filter(owner -> copies.get(owner) == state)
+    /** Returns those of the {@link #conditions()} that are in this state. */
+    public List<NodeId> conditions(ReplicaCondition state) {
+        return conditions.keySet().stream()
+                .filter(owner -> conditions.get(owner) == state)
                 .toList();
     }
 
     /** Whether the members should be looked up again, because one may have restarted or the ring may have changed. */
     public boolean deservesSecondTry() {
-        return !isComplete() || !sources.absent().containsAll(lacking());
+        return !isComplete() || !sources.absent().containsAll(incomplete());
     }
 
     public boolean isBetterThan(PartitionRead other) {
         return isComplete() == other.isComplete()
-                ? lacking().size() < other.lacking().size()
+                ? incomplete().size() < other.incomplete().size()
                 : isComplete();
     }
 
@@ -188,9 +188,9 @@ public final class PartitionRead {
      * is right, so it is left out only if a majority of intact owners remains.
      */
     private boolean canDoWithout(Set<NodeId> members) {
-        Map<NodeId, CopyState> others = new TreeMap<>(copies);
+        Map<NodeId, ReplicaCondition> others = new TreeMap<>(conditions);
         others.keySet().removeAll(members);
         return sources.areEnough(partition, others)
-                && (Collections.disjoint(members, copies(CopyState.INTACT)) || sources.areMajority(partition, others));
+                && (Collections.disjoint(members, conditions(ReplicaCondition.INTACT)) || sources.areMajority(partition, others));
     }
 }

@@ -7,7 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
@@ -29,20 +29,20 @@ final class ChangeValidator {
     private static final Pattern ZONE = Pattern.compile("[^\\p{Cntrl}\\s]{0,64}");
 
     private final Topology topology;
-    private final SortedMap<NodeId, MemberDescriptor> records;
+    private final SortedMap<NodeId, MemberDescriptor> descriptors;
     private final SortedMap<NodeId, Liveness> liveness;
     private final Catalogue buckets;
     private final boolean hasSites;
 
     ChangeValidator(
             Topology topology,
-            SortedMap<NodeId, MemberDescriptor> records,
+            SortedMap<NodeId, MemberDescriptor> descriptors,
             SortedMap<NodeId, Liveness> liveness,
             Catalogue buckets,
             boolean hasSites) {
         this.hasSites = hasSites;
         this.topology = topology;
-        this.records = records;
+        this.descriptors = descriptors;
         this.liveness = liveness;
         this.buckets = buckets;
     }
@@ -52,132 +52,132 @@ final class ChangeValidator {
     }
 
     /** @param others the changes staged for other nodes */
-    Optional<Objection> objection(StagedChange change, Collection<StagedChange> others) {
+    Optional<Rejection> rejection(StagedChange change, Collection<StagedChange> others) {
         NodeId node = change.node();
         boolean isMember = topology.settled().members().containsKey(node);
         return switch (change.kind()) {
             case NONE -> Optional.empty();
-            case JOIN -> isMember ? Objection.of(node + " is in the ring already") : objectionToJoin(node);
-            case LEAVE -> !isMember ? Objection.of(notInRing(node)) : objectionToLeave(change, others);
+            case JOIN -> isMember ? Rejection.of(node + " is in the ring already") : rejectionOfJoin(node);
+            case LEAVE -> !isMember ? Rejection.of(notInRing(node)) : rejectionOfLeave(change, others);
             case REMOVE ->
                 !topology.membersAndEvicted().contains(node)
-                        ? Objection.of(notInRing(node))
-                        : objectionToRemove(
+                        ? Rejection.of(notInRing(node))
+                        : rejectionOfRemove(
                                 node,
                                 topology.settled().isEvicted(node)
                                         ? "keep it running, so that it rejoins"
-                                        : objectionToLeave(change, others)
-                                                .map(Objection::reason)
+                                        : rejectionOfLeave(change, others)
+                                                .map(Rejection::reason)
                                                 .orElse("let it leave with `gramme cluster leave " + node + "`"));
-            case EVICT -> objectionToEvict(change, others);
+            case EVICT -> rejectionOfEvict(change, others);
             case REPLACE ->
-                !topology.settled().lists(node) ? Objection.of(notInRing(node)) : objectionToReplace(change, others);
-            case WEIGHT -> !isMember ? Objection.of(notInRing(node)) : objectionToWeight(node, change.weight());
-            case ZONE -> !isMember ? Objection.of(notInRing(node)) : objectionToZone(change.zone(), others);
-            case REPLICAS -> objectionToReplicas(change.replicas(), others);
+                !topology.settled().lists(node) ? Rejection.of(notInRing(node)) : rejectionOfReplace(change, others);
+            case WEIGHT -> !isMember ? Rejection.of(notInRing(node)) : rejectionOfWeight(node, change.weight());
+            case ZONE -> !isMember ? Rejection.of(notInRing(node)) : rejectionOfZone(change.zone(), others);
+            case REPLICAS -> rejectionOfReplicas(change.replicas(), others);
         };
     }
 
     /** Why the node can't join; empty if it can. */
-    Optional<Objection> objectionToJoin(NodeId node) {
-        MemberDescriptor record = records.get(node);
-        if (record == null) {
-            return Objection.of(node
+    Optional<Rejection> rejectionOfJoin(NodeId node) {
+        MemberDescriptor descriptor = descriptors.get(node);
+        if (descriptor == null) {
+            return Rejection.of(node
                     + " is not known here: start it with `--seeds` naming a member of this cluster, and ask again");
         }
         if (!isUp(node)) {
-            return Objection.of(node + " is down: start it first");
+            return Rejection.of(node + " is down: start it first");
         }
-        if (!ZONE.matcher(record.zone()).matches()) {
-            return Objection.of("the zone of " + node + " is '" + record.zone()
+        if (!ZONE.matcher(descriptor.zone()).matches()) {
+            return Rejection.of("the zone of " + node + " is '" + descriptor.zone()
                     + "': start it with one of at most 64 characters without spaces");
         }
-        if (record.storedBytes() > 0 && !topology.members().contains(node)) {
+        if (descriptor.storedBytes() > 0 && !topology.members().contains(node)) {
             // The node is outside the ring but still has data, perhaps the only copy of some writes. A joining node
             // sets its old data aside, or drops it if the join is cancelled. So it must hand that data off first.
-            return Objection.of(node
+            return Rejection.of(node
                     + " still holds data from before, perhaps the only copy of some writes: keep it running while it"
                     + " hands that to the owners. Ask again when its status says that it stores nothing"
                     + (topology.settled().isEvicted(node) ? "" : ", or waits to join"));
         }
-        return objectionToWeight(node, record.weight());
+        return rejectionOfWeight(node, descriptor.weight());
     }
 
-    private static Optional<Objection> objectionToWeight(NodeId node, int weight) {
+    private static Optional<Rejection> rejectionOfWeight(NodeId node, int weight) {
         return weight >= 1 && weight <= RingMember.MAX_WEIGHT
                 ? Optional.empty()
-                : Objection.of("the weight of " + node + " must be 1 to " + RingMember.MAX_WEIGHT + " ("
+                : Rejection.of("the weight of " + node + " must be 1 to " + RingMember.MAX_WEIGHT + " ("
                         + RingMember.DEFAULT_WEIGHT + " is the default), not " + weight);
     }
 
-    private Optional<Objection> objectionToZone(String zone, Collection<StagedChange> others) {
+    private Optional<Rejection> rejectionOfZone(String zone, Collection<StagedChange> others) {
         if (zone.isEmpty()
                 || zone.equals(RingMember.UNKNOWN_ZONE)
                 || !ZONE.matcher(zone).matches()) {
-            return Objection.of("'" + zone + "' is not a zone: use a name of 1 to 64 characters without spaces");
+            return Rejection.of("'" + zone + "' is not a zone: use a name of 1 to 64 characters without spaces");
         }
-        return objectionToOlderNodes("changing a zone", Formats.PLACEMENT, others);
+        return rejectionOfOlderNodes("changing a zone", Formats.PLACEMENT, others);
     }
 
-    private Optional<Objection> objectionToReplicas(int replicas, Collection<StagedChange> others) {
+    private Optional<Rejection> rejectionOfReplicas(int replicas, Collection<StagedChange> others) {
         if (replicas < 1 || replicas > Ring.MAX_REPLICAS) {
-            return Objection.of("N must be 1 to " + Ring.MAX_REPLICAS + ", not " + replicas);
+            return Rejection.of("N must be 1 to " + Ring.MAX_REPLICAS + ", not " + replicas);
         }
         if (replicas < Eviction.MIN_REPLICAS && topology.settled().evicted() instanceof NodeId evicted) {
-            return Objection.of("N must stay at least " + Eviction.MIN_REPLICAS + " until the evicted " + evicted
+            return Rejection.of("N must stay at least " + Eviction.MIN_REPLICAS + " until the evicted " + evicted
                     + " has rejoined or is removed");
         }
-        return objectionToOlderNodes("changing N", Formats.PLACEMENT, others)
-                .or(() -> ChosenQuorums.objection(buckets, replicas));
+        return rejectionOfOlderNodes("changing N", Formats.PLACEMENT, others)
+                .or(() -> ChosenQuorums.rejection(buckets, replicas));
     }
 
     /** All members that are not being removed must understand the change, and so must the other running nodes. */
-    private Optional<Objection> objectionToOlderNodes(String feature, int format, Collection<StagedChange> others) {
+    private Optional<Rejection> rejectionOfOlderNodes(String feature, int format, Collection<StagedChange> others) {
         SortedSet<NodeId> nodes = new TreeSet<>(topology.settled().memberIds());
         others.stream()
                 .filter(other -> other.isForced() || other.kind() == StagedChange.Kind.EVICT)
                 .forEach(gone -> nodes.remove(gone.node()));
-        records.keySet().stream().filter(this::isUp).forEach(nodes::add);
+        descriptors.keySet().stream().filter(this::isUp).forEach(nodes::add);
         for (NodeId node : nodes) {
-            MemberDescriptor record = records.get(node);
-            if (record == null) {
-                return Objection.of(node
+            MemberDescriptor descriptor = descriptors.get(node);
+            if (descriptor == null) {
+                return Rejection.of(node
                         + " has been down since this node started, and may run a version that does not support "
                         + feature + ". It needs the new version: " + remedies().startOrRemove(node));
             }
-            Optional<Objection> objection = MemberDescriptor.objectionTo(feature, format, List.of(record));
-            if (objection.isPresent()) {
-                return objection;
+            Optional<Rejection> rejection = MemberDescriptor.rejectionOf(feature, format, List.of(descriptor));
+            if (rejection.isPresent()) {
+                return rejection;
             }
         }
         return Optional.empty();
     }
 
-    private Optional<Objection> objectionToReplace(StagedChange change, Collection<StagedChange> others) {
+    private Optional<Rejection> rejectionOfReplace(StagedChange change, Collection<StagedChange> others) {
         NodeId old = change.node();
         NodeId successor = change.successor();
         if (successor == null) {
-            return Objection.of("no successor for " + old + " was named: name a running node that is not in the ring");
+            return Rejection.of("no successor for " + old + " was named: name a running node that is not in the ring");
         }
         if (topology.settled().members().containsKey(successor)) {
-            return Objection.of(successor + " is in the ring already and can't take the place of " + old
+            return Rejection.of(successor + " is in the ring already and can't take the place of " + old
                     + ": start a new node for it with `--seeds`, and name that one");
         }
         if (others.stream().anyMatch(other -> successor.equals(other.successor()))) {
-            return Objection.of(successor + " is to replace another member already: start one new node for each");
+            return Rejection.of(successor + " is to replace another member already: start one new node for each");
         }
-        return objectionToRemove(
+        return rejectionOfRemove(
                         old,
                         topology.settled().isEvicted(old)
                                 ? "keep it running, so that it rejoins"
                                 : "let " + successor + " join and " + old + " leave in one plan")
-                .or(() -> objectionToJoin(successor));
+                .or(() -> rejectionOfJoin(successor));
     }
 
-    private Optional<Objection> objectionToRemove(NodeId node, String instead) {
+    private Optional<Rejection> rejectionOfRemove(NodeId node, String instead) {
         return isDown(node)
                 ? Optional.empty()
-                : Objection.of(node + " is alive (" + stateOf(node)
+                : Rejection.of(node + " is alive (" + stateOf(node)
                         + "), and only members that are down can be removed by force: " + instead);
     }
 
@@ -185,7 +185,7 @@ final class ChangeValidator {
      * Refuses to let a member leave if fewer than N would remain. Only dead members may reduce the ring further. A node
      * that is staged to join but can't join now does not count.
      */
-    private Optional<Objection> objectionToLeave(StagedChange change, Collection<StagedChange> others) {
+    private Optional<Rejection> rejectionOfLeave(StagedChange change, Collection<StagedChange> others) {
         SortedSet<NodeId> left = new TreeSet<>(topology.settled().memberIds());
         left.remove(change.node());
         int replicas = topology.settled().replicas();
@@ -193,7 +193,7 @@ final class ChangeValidator {
             switch (other.kind()) {
                 case LEAVE, REMOVE -> left.remove(other.node());
                 case JOIN -> {
-                    if (objectionToJoin(other.node()).isEmpty()) {
+                    if (rejectionOfJoin(other.node()).isEmpty()) {
                         left.add(other.node());
                     }
                 }
@@ -210,32 +210,32 @@ final class ChangeValidator {
         }
         boolean isEviction = change.kind() == StagedChange.Kind.EVICT;
         boolean mayLowerN = (!isEviction || left.size() >= Eviction.MIN_REPLICAS)
-                && objectionToReplicas(left.size(), others).isEmpty();
-        return Objection.of(change.node() + (isEviction ? " can't be evicted: " : " can't leave: ") + left.size()
+                && rejectionOfReplicas(left.size(), others).isEmpty();
+        return Rejection.of(change.node() + (isEviction ? " can't be evicted: " : " can't leave: ") + left.size()
                 + " members would be left, fewer than N = " + replicas
                 + "; start another node with `--seeds`, which joins in the same plan"
                 + (mayLowerN ? ", or lower N with `gramme cluster replicas " + left.size() + "`" : "")
                 + ". Then run `gramme cluster " + (isEviction ? "evict " : "leave ") + change.node() + "`");
     }
 
-    private Optional<Objection> objectionToEvict(StagedChange change, Collection<StagedChange> others) {
+    private Optional<Rejection> rejectionOfEvict(StagedChange change, Collection<StagedChange> others) {
         NodeId node = change.node();
         if (!topology.settled().lists(node)) {
-            return Objection.of(notInRing(node));
+            return Rejection.of(notInRing(node));
         }
         if (!isDown(node)) {
-            return Objection.of(
+            return Rejection.of(
                     node + " is alive (" + stateOf(node) + "), and only a member that is down can be evicted");
         }
         List<StagedChange> inEffect = others.stream()
                 .filter(other -> other.kind() != StagedChange.Kind.EVICT || isDown(other.node()))
                 .toList();
         if (topology.settled().evicted() instanceof NodeId evicted) {
-            return objectionToSecondEviction(evicted, node);
+            return rejectionOfSecondEviction(evicted, node);
         }
-        return EvictionLimits.objection(topology.settled(), node, inEffect, hasSites, remedies())
-                .or(() -> objectionToLeave(change, others))
-                .or(() -> objectionToOlderNodes(
+        return EvictionLimits.rejection(topology.settled(), node, inEffect, hasSites, remedies())
+                .or(() -> rejectionOfLeave(change, others))
+                .or(() -> rejectionOfOlderNodes(
                         "evictions",
                         Formats.EVICTIONS,
                         Stream.concat(Stream.of(change), others.stream()).toList()));
@@ -245,14 +245,14 @@ final class ChangeValidator {
      * One member is evicted already, and a second one is down. Advising to readmit or remove the first would not help,
      * because either is a ring change that waits for the second. So the remedy is about the second.
      */
-    private Optional<Objection> objectionToSecondEviction(NodeId evicted, NodeId node) {
+    private Optional<Rejection> rejectionOfSecondEviction(NodeId evicted, NodeId node) {
         if (evicted.equals(node)) {
-            return Objection.of(node + " is evicted already");
+            return Rejection.of(node + " is evicted already");
         }
         String remedy = isUp(evicted)
                 ? remedies().startOrReplace(node, evicted.name())
                 : remedies().startOrRemove(node);
-        return Objection.of(evicted + " is evicted already, and only one member can be: " + remedy);
+        return Rejection.of(evicted + " is evicted already, and only one member can be: " + remedy);
     }
 
     /** Says what frees a plan that would wait for this member. */
@@ -262,7 +262,7 @@ final class ChangeValidator {
         StagedChange eviction =
                 new StagedChange(node, 0, topology.settled().version(), StagedChange.Kind.EVICT, 0, null);
         boolean mayEvict = remedies().mayGoOnWithout(node)
-                && objectionToEvict(eviction, others).isEmpty();
+                && rejectionOfEvict(eviction, others).isEmpty();
         return (mayEvict ? "evict it with `gramme cluster evict " + node + "`, or " : "")
                 + remedies().startOrRemove(node);
     }

@@ -4,7 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,11 +20,11 @@ final class ChosenQuorums {
     private ChosenQuorums() {}
 
     /** Returns why the buckets rule out this N; empty if they do not. */
-    static Optional<Objection> objection(Catalogue buckets, int replicas) {
+    static Optional<Rejection> rejection(Catalogue buckets, int replicas) {
         List<String> tooHigh = above(buckets, replicas);
         return tooHigh.isEmpty()
                 ? Optional.empty()
-                : Objection.of("N = " + replicas + " is less than the quorums of " + inWords(tooHigh)
+                : Rejection.of("N = " + replicas + " is less than the quorums of " + inWords(tooHigh)
                         + ": lower them first, or reset them with `gramme bucket set BUCKET --r 0 --w 0`");
     }
 

@@ -8,7 +8,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.transition.RingTransition;
 import dev.gramme.protocol.controlplane.transition.StagedChanges;
@@ -43,7 +43,7 @@ public final class ClusterAdmin {
     private final RingTransition transition;
     private final StagedChanges staged;
     private final @Nullable Proposal rival;
-    private final SortedMap<NodeId, MemberDescriptor> records;
+    private final SortedMap<NodeId, MemberDescriptor> descriptors;
     private final SortedMap<NodeId, Liveness> liveness;
     private final Catalogue buckets;
     private final ClaimCache claimCache;
@@ -56,7 +56,7 @@ public final class ClusterAdmin {
             RingTransition transition,
             StagedChanges staged,
             @Nullable Proposal rival,
-            SortedMap<NodeId, MemberDescriptor> records,
+            SortedMap<NodeId, MemberDescriptor> descriptors,
             SortedMap<NodeId, Liveness> liveness,
             Catalogue buckets,
             ClaimCache claimCache,
@@ -67,7 +67,7 @@ public final class ClusterAdmin {
         this.transition = transition;
         this.staged = staged;
         this.rival = rival;
-        this.records = records;
+        this.descriptors = descriptors;
         this.liveness = liveness;
         this.buckets = buckets;
         this.claimCache = claimCache;
@@ -112,9 +112,9 @@ public final class ClusterAdmin {
         StagedChange change = stage.on(transition.settled().version());
         List<StagedChange> others = new ArrayList<>(staged.wanted());
         others.removeIf(other -> other.node().equals(stage.node()));
-        Optional<Objection> objection = validator().objection(change, others);
-        if (objection.isPresent()) {
-            return ClusterCommandOutcome.refused(objection.get().reason());
+        Optional<Rejection> rejection = validator().rejection(change, others);
+        if (rejection.isPresent()) {
+            return ClusterCommandOutcome.refused(rejection.get().reason());
         }
         staged.stage(change);
         return ClusterCommandOutcome.DONE;
@@ -185,12 +185,12 @@ public final class ClusterAdmin {
             return true;
         }
         return transition.topology().requiredMembers().stream().anyMatch(node -> {
-            MemberDescriptor record = records.get(node);
-            Phase phase = record == null ? null : record.progress().phase();
-            return record != null
+            MemberDescriptor descriptor = descriptors.get(node);
+            Phase phase = descriptor == null ? null : descriptor.progress().phase();
+            return descriptor != null
                     && phase != null
                     && phase.isAtLeast(Phase.LOCKED)
-                    && mine.id().equals(record.progress().proposal());
+                    && mine.id().equals(descriptor.progress().proposal());
         });
     }
 
@@ -234,12 +234,12 @@ public final class ClusterAdmin {
         for (StagedChange change : follow.changes()) {
             // Several nodes may be due to join, and one can't yet. The planner would leave it out, so data would move
             // now and again later. Refuse the whole change instead, and likewise for an eviction that is not possible.
-            Optional<Objection> objection =
+            Optional<Rejection> rejection =
                     change.kind() == StagedChange.Kind.JOIN || change.kind() == StagedChange.Kind.EVICT
-                            ? validator().objection(change, List.of())
+                            ? validator().rejection(change, List.of())
                             : Optional.empty();
-            if (objection.isPresent()) {
-                return ClusterCommandOutcome.refused(objection.get().reason());
+            if (rejection.isPresent()) {
+                return ClusterCommandOutcome.refused(rejection.get().reason());
             }
         }
         ClusterCommandOutcome answer = planner().plan(follow.changes());
@@ -248,8 +248,8 @@ public final class ClusterAdmin {
             return answer;
         }
         for (NodeId node : plan.after().memberIds()) {
-            if (records.get(node) instanceof MemberDescriptor record
-                    && record.wireFormat() >= Formats.STORAGE_REPORTS
+            if (descriptors.get(node) instanceof MemberDescriptor descriptor
+                    && descriptor.wireFormat() >= Formats.STORAGE_REPORTS
                     && !storage.reports().containsKey(node)) {
                 return ClusterCommandOutcome.refused(node + " has not reported the sizes of its partitions");
             }
@@ -265,9 +265,9 @@ public final class ClusterAdmin {
         // The plan begins an eviction that no operator has reviewed. Only an operator may accept that partitions depend
         // more on one zone, so refuse that. Otherwise record in the ring that the eviction is automatic.
         if (plan.before().eviction() == null && after.eviction() instanceof Eviction eviction) {
-            Optional<Objection> objection = EvictionLimits.objectionToSpread(plan.before(), after);
-            if (objection.isPresent()) {
-                return ClusterCommandOutcome.refused(objection.get().reason());
+            Optional<Rejection> rejection = EvictionLimits.rejectionOfSpread(plan.before(), after);
+            if (rejection.isPresent()) {
+                return ClusterCommandOutcome.refused(rejection.get().reason());
             }
             after = after.withEviction(eviction.automatic());
         }
@@ -277,7 +277,7 @@ public final class ClusterAdmin {
 
     /** A node may refuse writes although its file system reports free space, for example because of a quota. */
     private long freeBytes(NodeId node, ClusterCommand.Follow follow) {
-        return records.get(node) instanceof MemberDescriptor record && !record.writable()
+        return descriptors.get(node) instanceof MemberDescriptor descriptor && !descriptor.writable()
                 ? 0
                 : Math.min(
                         follow.freeBytes().getOrDefault(node, 0L),
@@ -327,10 +327,10 @@ public final class ClusterAdmin {
     }
 
     private ChangeValidator validator() {
-        return new ChangeValidator(transition.topology(), records, liveness, buckets, hasSites);
+        return new ChangeValidator(transition.topology(), descriptors, liveness, buckets, hasSites);
     }
 
     private RingPlanner planner() {
-        return new RingPlanner(transition.settled(), records, validator(), claimCache, storage, hasSites);
+        return new RingPlanner(transition.settled(), descriptors, validator(), claimCache, storage, hasSites);
     }
 }

@@ -2,7 +2,7 @@ package dev.gramme.protocol.controlplane.admin;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.RingAgreement;
@@ -52,10 +52,10 @@ public final class ClusterJoin {
 
     /** @param asked the number of the operator's request, which the answer repeats */
     public void begin(long asked, ClusterCommand.Join join, long storedBytes, Discovery discovery, Now now) {
-        Optional<Objection> objection = objection(join, storedBytes);
-        if (objection.isPresent()) {
+        Optional<Rejection> rejection = rejection(join, storedBytes);
+        if (rejection.isPresent()) {
             answers.add(new ControlEffect.Administered(
-                    asked, ClusterCommandOutcome.refused(objection.get().reason())));
+                    asked, ClusterCommandOutcome.refused(rejection.get().reason())));
             return;
         }
         isRunning = true;
@@ -68,26 +68,26 @@ public final class ClusterJoin {
         discovery.setJoining(true, now.nanos());
     }
 
-    private Optional<Objection> objection(ClusterCommand.Join join, long storedBytes) {
+    private Optional<Rejection> rejection(ClusterCommand.Join join, long storedBytes) {
         if (isRunning) {
-            return Objection.of("this node is already about to join through the seeds " + seeds + ": wait for that");
+            return Rejection.of("this node is already about to join through the seeds " + seeds + ": wait for that");
         }
         if (join.seeds().isEmpty()) {
-            return Objection.of("no seed was named: name the bridge address (host:port) of at least one member");
+            return Rejection.of("no seed was named: name the bridge address (host:port) of at least one member");
         }
         for (String seed : join.seeds()) {
             if (!CompatibilityCheck.isAddress(seed)) {
-                return Objection.of("'" + seed + "' is not the address of a bridge: write host:port");
+                return Rejection.of("'" + seed + "' is not the address of a bridge: write host:port");
             }
         }
         Topology topology = ring.topology();
         SortedSet<NodeId> others = new TreeSet<>(topology.members());
         others.remove(self);
         if (!others.isEmpty()) {
-            return Objection.of("this node is in a ring with " + others + " already: let it leave that cluster first");
+            return Rejection.of("this node is in a ring with " + others + " already: let it leave that cluster first");
         }
         if (storedBytes > 0) {
-            return Objection.of("this node stores about " + storedBytes
+            return Rejection.of("this node stores about " + storedBytes
                     + " bytes of its own, which would be lost: join with an empty data directory, and import them"
                     + " afterwards");
         }

@@ -2,7 +2,7 @@ package dev.gramme.protocol.controlplane.admin;
 
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.TransitionProgress;
@@ -17,7 +17,7 @@ import java.util.List;
  * @param clusterId empty until the members have agreed on one
  */
 public record ClusterSnapshot(
-        List<MemberState> members, List<String> problems, RingStatus ring, String clusterId, Disputes disputes) {
+        List<MemberState> members, List<String> problems, RingStatus ring, String clusterId, RejectedPeers rejectedPeers) {
     /**
      * One node.
      *
@@ -29,7 +29,7 @@ public record ClusterSnapshot(
      * @param lastHeardMillis age of its last answer in milliseconds; -1 if it never answered, 0 for this node
      * @param partitions the number of partitions that it owns
      * @param problem what is wrong with it, one line; empty if nothing is
-     * @param standing whether it calls itself serving, idle or about to restart, as last heard
+     * @param servingState whether it calls itself serving, idle or about to restart, as last heard
      * @param program its version of Gramme; empty if not yet known
      * @param storedBytes the approximate size of its data, without hints
      * @param progress how far it is with the ring transition, as last heard
@@ -48,7 +48,7 @@ public record ClusterSnapshot(
             long lastHeardMillis,
             int partitions,
             String problem,
-            MemberDescriptor.Standing standing,
+            MemberDescriptor.ServingState servingState,
             String program,
             long storedBytes,
             TransitionProgress progress,

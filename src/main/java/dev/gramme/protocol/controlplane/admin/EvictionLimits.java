@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane.admin;
 import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.Collection;
@@ -22,22 +22,22 @@ final class EvictionLimits {
     private EvictionLimits() {}
 
     /** @param others the other changes of the same plan */
-    static Optional<Objection> objection(
+    static Optional<Rejection> rejection(
             Ring ring, NodeId node, List<StagedChange> others, boolean hasSites, Remedies remedies) {
         int replicas = ring.ownersPerPartition();
         for (StagedChange other : others) {
             if (other.kind() == StagedChange.Kind.EVICT) {
-                return Objection.of("only one member can be evicted at a time: start " + node + " or " + other.node());
+                return Rejection.of("only one member can be evicted at a time: start " + node + " or " + other.node());
             }
             if (other.isForced() && partitionsOf(node, ring).anyMatch(p -> ring.owns(other.node(), p))) {
-                return Objection.of(
+                return Rejection.of(
                         node + " can't be evicted while " + other.node() + " is removed, because it may hold"
                                 + " the last copy of their writes: " + remedies.startOrRemove(node));
             }
             replicas = other.kind() == StagedChange.Kind.REPLICAS ? Math.min(replicas, other.replicas()) : replicas;
         }
         if (replicas < Eviction.MIN_REPLICAS) {
-            return Objection.of("an eviction needs at least " + Eviction.MIN_REPLICAS + " copies of each key, not "
+            return Rejection.of("an eviction needs at least " + Eviction.MIN_REPLICAS + " copies of each key, not "
                     + replicas + ": "
                     + (replicas < ring.ownersPerPartition()
                             ? "withdraw the staged N with `gramme cluster cancel`"
@@ -46,7 +46,7 @@ final class EvictionLimits {
         if (hasSites
                 && partitionsOf(node, ring)
                         .anyMatch(p -> ring.ownersIn(ring.zoneOf(node), p).size() == 1)) {
-            return Objection.of(node + " holds the only copy of some keys in site " + ring.zoneOf(node)
+            return Rejection.of(node + " holds the only copy of some keys in site " + ring.zoneOf(node)
                     + ", so reads with quorum=local would miss their latest writes: "
                     + remedies.startOrReplace(node, "NEW_NODE"));
         }
@@ -58,13 +58,13 @@ final class EvictionLimits {
     }
 
     /** Objects if any partition would be in fewer zones, or depend more on one. Only an operator may accept that. */
-    static Optional<Objection> objectionToSpread(Ring before, Ring after) {
+    static Optional<Rejection> rejectionOfSpread(Ring before, Ring after) {
         long worse = IntStream.range(0, before.partitions())
                 .filter(p -> isWorse(ownersByZone(before, p), ownersByZone(after, p)))
                 .count();
         return worse == 0
                 ? Optional.empty()
-                : Objection.of(Units.count(worse, "partition") + " would have more copies in one zone without "
+                : Rejection.of(Units.count(worse, "partition") + " would have more copies in one zone without "
                         + after.evicted() + ": start it, or accept that with `gramme cluster evict " + after.evicted()
                         + "` and commit");
     }

@@ -32,10 +32,10 @@ import java.util.function.Predicate;
  */
 public final class KeyAgreement {
     /** The time for a majority to agree. A node that has just started needs most of it to find the others. */
-    private static final long PATIENCE_NANOS = 4_000_000_000L;
+    private static final long TIMEOUT_NANOS = 4_000_000_000L;
 
     /** The time for all members to agree. The client of a change waits for it, perhaps with a secret to lose. */
-    private static final long PATIENCE_WITH_ALL_NANOS = 2_000_000_000L;
+    private static final long TIMEOUT_WITH_ALL_NANOS = 2_000_000_000L;
 
     private static final long REPEAT_NANOS = 25_000_000L;
 
@@ -60,7 +60,7 @@ public final class KeyAgreement {
      */
     public record Situation(
             Topology topology,
-            SortedMap<NodeId, MemberDescriptor> records,
+            SortedMap<NodeId, MemberDescriptor> descriptors,
             Predicate<NodeId> isAlive,
             boolean isRingCurrent,
             boolean areKeysSaved) {}
@@ -109,8 +109,8 @@ public final class KeyAgreement {
      * @param toAll whether to wait for all members that are up, not only for a majority
      */
     public void ask(long request, boolean toAll, Now now) {
-        long patienceNanos = toAll ? PATIENCE_WITH_ALL_NANOS : PATIENCE_NANOS;
-        waiting.add(new Question(request, toAll, wave + 1, now.nanos() + patienceNanos));
+        long timeoutNanos = toAll ? TIMEOUT_WITH_ALL_NANOS : TIMEOUT_NANOS;
+        waiting.add(new Question(request, toAll, wave + 1, now.nanos() + timeoutNanos));
     }
 
     /** This node has taken the ring of a cluster that it did not remember, has just joined, or was rolled back. */
@@ -160,7 +160,7 @@ public final class KeyAgreement {
         if (waiting.isEmpty() && !mayLack && !areMembersLost) {
             return List.of();
         }
-        KeyVoters voters = KeyVoters.of(situation.topology(), situation.records());
+        KeyVoters voters = KeyVoters.of(situation.topology(), situation.descriptors());
         mayLack = mayLack && !hasRelearnedKeys(voters, now);
         areMembersLost = areMembersLost && !voters.isMajority(id -> id.equals(self) || remembering.contains(id));
         List<ControlEffect> answers = new ArrayList<>();

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  * @param rings the voters of each ring: none if there is no ring, otherwise one set, or two during a change of members
  */
 record KeyVoters(List<SortedSet<NodeId>> rings) {
-    static KeyVoters of(Topology topology, Map<NodeId, MemberDescriptor> records) {
+    static KeyVoters of(Topology topology, Map<NodeId, MemberDescriptor> descriptors) {
         List<SortedSet<NodeId>> rings = new ArrayList<>();
         for (Ring ring : List.of(topology.settled(), topology.latest())) {
             SortedSet<NodeId> voters = new TreeSet<>(ring.memberIds());
@@ -33,8 +33,8 @@ record KeyVoters(List<SortedSet<NodeId>> rings) {
                 voters.removeAll(proposal.excluded());
             }
             voters.removeIf(id -> {
-                MemberDescriptor record = records.get(id);
-                return record != null && record.wireFormat() < Formats.ACCESS_KEYS;
+                MemberDescriptor descriptor = descriptors.get(id);
+                return descriptor != null && descriptor.wireFormat() < Formats.ACCESS_KEYS;
             });
             if (!voters.isEmpty() && !rings.contains(voters)) {
                 rings.add(voters);

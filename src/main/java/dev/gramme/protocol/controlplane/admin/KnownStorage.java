@@ -23,15 +23,15 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
      * Returns what each member receives that gains partitions. A partition is as large as the largest copy that one of
      * its owners reports. If none does, it is taken to be of average size.
      */
-    public SortedMap<NodeId, Intake> intakes(Ring before, Ring after, SortedMap<NodeId, MemberDescriptor> records) {
-        long averageBytes = averageBytes(before, records);
+    public SortedMap<NodeId, Intake> intakes(Ring before, Ring after, SortedMap<NodeId, MemberDescriptor> descriptors) {
+        long averageBytes = averageBytes(before, descriptors);
         SortedMap<NodeId, Intake> intakes = new TreeMap<>();
         for (int partition = 0; partition < before.partitions(); partition++) {
-            long largestCopy = -1;
+            long largestReplica = -1;
             for (NodeId owner : before.owners(partition)) {
-                largestCopy = Math.max(largestCopy, heldBytes(owner, partition));
+                largestReplica = Math.max(largestReplica, heldBytes(owner, partition));
             }
-            long bytes = largestCopy < 0 ? averageBytes : largestCopy;
+            long bytes = largestReplica < 0 ? averageBytes : largestReplica;
             for (NodeId owner : before.owners(partition)) {
                 intakes.merge(owner, new Intake(0, 0, 0, 0, bytes), Intake::plus);
             }
@@ -52,12 +52,12 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
         return partition < sizes.size() ? sizes.get(partition) : -1;
     }
 
-    private static long averageBytes(Ring ring, SortedMap<NodeId, MemberDescriptor> records) {
+    private static long averageBytes(Ring ring, SortedMap<NodeId, MemberDescriptor> descriptors) {
         long bytes = 0;
         long places = 0;
         for (NodeId member : ring.memberIds()) {
-            if (records.get(member) instanceof MemberDescriptor record && record.storedBytes() > 0) {
-                bytes += record.storedBytes();
+            if (descriptors.get(member) instanceof MemberDescriptor descriptor && descriptor.storedBytes() > 0) {
+                bytes += descriptor.storedBytes();
                 places += ring.ownedPartitions(member);
             }
         }

@@ -148,15 +148,15 @@ final class PlanWarnings {
     }
 
     /** Warns of members that were started in another zone than the ring gives them. */
-    static List<String> ofConfiguredZones(Ring after, Collection<MemberDescriptor> records) {
-        return records.stream()
-                .filter(record -> !record.zone().equals(RingMember.UNLABELLED_ZONE))
-                .filter(record -> after.members().containsKey(record.id())
-                        && !after.zoneOf(record.id()).equals(record.zone()))
-                .map(record ->
-                        record.id() + " will be in zone " + after.zoneOf(record.id()) + ", but was started in zone "
-                                + record.zone() + ": correct its --zone, or stage `gramme cluster zone " + record.id()
-                                + " " + record.zone() + "`")
+    static List<String> ofConfiguredZones(Ring after, Collection<MemberDescriptor> descriptors) {
+        return descriptors.stream()
+                .filter(descriptor -> !descriptor.zone().equals(RingMember.UNLABELLED_ZONE))
+                .filter(descriptor -> after.members().containsKey(descriptor.id())
+                        && !after.zoneOf(descriptor.id()).equals(descriptor.zone()))
+                .map(descriptor ->
+                        descriptor.id() + " will be in zone " + after.zoneOf(descriptor.id()) + ", but was started in zone "
+                                + descriptor.zone() + ": correct its --zone, or stage `gramme cluster zone " + descriptor.id()
+                                + " " + descriptor.zone() + "`")
                 .toList();
     }
 

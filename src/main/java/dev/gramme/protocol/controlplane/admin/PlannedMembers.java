@@ -45,18 +45,18 @@ final class PlannedMembers {
         return excluded;
     }
 
-    /** @param records the nodes' descriptors, which give a new member its zone and weight */
-    void apply(StagedChange change, SortedMap<NodeId, MemberDescriptor> records) {
+    /** @param descriptors the nodes' descriptors, which give a new member its zone and weight */
+    void apply(StagedChange change, SortedMap<NodeId, MemberDescriptor> descriptors) {
         NodeId node = change.node();
         NodeId successor = change.successor();
         RingMember member = byId.get(node);
         if (settled.isEvicted(node) && eviction != null) {
-            endEviction(eviction.member(), change, records);
+            endEviction(eviction.member(), change, descriptors);
             return;
         }
         switch (change.kind()) {
             case NONE -> {}
-            case JOIN -> join(node, records);
+            case JOIN -> join(node, descriptors);
             case LEAVE -> needsClaim |= byId.remove(node) != null;
             case REMOVE, EVICT -> {
                 if (byId.remove(node) != null) {
@@ -82,30 +82,30 @@ final class PlannedMembers {
                 needsClaim |= replicas != settled.replicas();
             }
             case REPLACE -> {
-                MemberDescriptor record = successor == null ? null : records.get(successor);
-                if (member != null && record != null) {
-                    replace(member, record);
+                MemberDescriptor descriptor = successor == null ? null : descriptors.get(successor);
+                if (member != null && descriptor != null) {
+                    replace(member, descriptor);
                 }
             }
         }
     }
 
     /** The evicted member gets its zone and weight back, leaves its weight to a successor, or is forgotten. */
-    private void endEviction(RingMember evicted, StagedChange change, SortedMap<NodeId, MemberDescriptor> records) {
+    private void endEviction(RingMember evicted, StagedChange change, SortedMap<NodeId, MemberDescriptor> descriptors) {
         eviction = null;
         if (change.kind() == StagedChange.Kind.JOIN) {
             byId.put(evicted.id(), evicted);
             needsClaim = true;
-        } else if (change.successor() instanceof NodeId id && records.get(id) instanceof MemberDescriptor successor) {
+        } else if (change.successor() instanceof NodeId id && descriptors.get(id) instanceof MemberDescriptor successor) {
             byId.put(id, new RingMember(id, successor.zone(), evicted.weight()));
             needsClaim = true;
         }
     }
 
-    private void join(NodeId node, SortedMap<NodeId, MemberDescriptor> records) {
-        MemberDescriptor record = records.get(node);
-        if (record != null) {
-            byId.put(node, new RingMember(node, record.zone(), record.weight()));
+    private void join(NodeId node, SortedMap<NodeId, MemberDescriptor> descriptors) {
+        MemberDescriptor descriptor = descriptors.get(node);
+        if (descriptor != null) {
+            byId.put(node, new RingMember(node, descriptor.zone(), descriptor.weight()));
             needsClaim = true;
         }
     }
@@ -114,8 +114,8 @@ final class PlannedMembers {
      * The successor takes the weight, too: it takes exactly the places of the old member, so it can't have a share of
      * its own.
      */
-    private void replace(RingMember old, MemberDescriptor record) {
-        RingMember successor = new RingMember(record.id(), record.zone(), old.weight());
+    private void replace(RingMember old, MemberDescriptor descriptor) {
+        RingMember successor = new RingMember(descriptor.id(), descriptor.zone(), old.weight());
         byId.remove(old.id());
         byId.put(successor.id(), successor);
         successors.put(old.id(), successor);

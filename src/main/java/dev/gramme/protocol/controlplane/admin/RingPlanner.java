@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingDiff;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.StagedChange;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RingPlanner {
     private final Ring settled;
-    private final SortedMap<NodeId, MemberDescriptor> records;
+    private final SortedMap<NodeId, MemberDescriptor> descriptors;
     private final ChangeValidator changeValidator;
     private final ClaimCache claimCache;
     private final KnownStorage storage;
@@ -37,14 +37,14 @@ final class RingPlanner {
 
     RingPlanner(
             Ring settled,
-            SortedMap<NodeId, MemberDescriptor> records,
+            SortedMap<NodeId, MemberDescriptor> descriptors,
             ChangeValidator changeValidator,
             ClaimCache claimCache,
             KnownStorage storage,
             boolean hasSites) {
         this.storage = storage;
         this.settled = settled;
-        this.records = records;
+        this.descriptors = descriptors;
         this.changeValidator = changeValidator;
         this.claimCache = claimCache;
         this.hasSites = hasSites;
@@ -56,7 +56,7 @@ final class RingPlanner {
      * @param refusal why there can be no plan; empty if there can be
      */
     private record Draft(
-            Optional<Objection> refusal, List<StagedChange> changes, PlannedMembers members, List<String> warnings) {}
+            Optional<Rejection> refusal, List<StagedChange> changes, PlannedMembers members, List<String> warnings) {}
 
     /**
      * The claim that {@link #plan} needs; null if none.
@@ -94,19 +94,19 @@ final class RingPlanner {
         warnings.addAll(PlanWarnings.ofRebuilds(settled, after, storage, changeValidator.remedies()));
         warnings.addAll(PlanWarnings.of(settled, after, excluded));
         warnings.addAll(ChosenQuorums.warnings(changeValidator.buckets(), settled, after));
-        warnings.addAll(PlanWarnings.ofConfiguredZones(after, records.values()));
-        warnings.addAll(PlanWarnings.ofOlderMembers(settled, after, olderThan(Formats.SHRINKING, records.values())));
+        warnings.addAll(PlanWarnings.ofConfiguredZones(after, descriptors.values()));
+        warnings.addAll(PlanWarnings.ofOlderMembers(settled, after, olderThan(Formats.SHRINKING, descriptors.values())));
         warnings.addAll(PlanWarnings.ofForgottenLosses(
-                settled, after, excluded, olderThan(Formats.INHERITED_LOSSES, records.values())));
+                settled, after, excluded, olderThan(Formats.INHERITED_LOSSES, descriptors.values())));
         if (hasSites) {
             warnings.addAll(PlanWarnings.ofSites(settled, after, excluded));
         }
         return new ClusterCommandOutcome("", plan(after, draft.changes(), excluded, warnings));
     }
 
-    private static List<NodeId> olderThan(int format, Collection<MemberDescriptor> records) {
-        return records.stream()
-                .filter(record -> record.wireFormat() < format)
+    private static List<NodeId> olderThan(int format, Collection<MemberDescriptor> descriptors) {
+        return descriptors.stream()
+                .filter(descriptor -> descriptor.wireFormat() < format)
                 .map(MemberDescriptor::id)
                 .toList();
     }
@@ -127,38 +127,38 @@ final class RingPlanner {
             }
             List<StagedChange> others = new ArrayList<>(staged);
             others.remove(change);
-            Optional<Objection> objection = changeValidator.objection(change, others);
-            if (objection.isEmpty()) {
+            Optional<Rejection> rejection = changeValidator.rejection(change, others);
+            if (rejection.isEmpty()) {
                 changes.add(change);
             } else if (change.kind() == StagedChange.Kind.JOIN
                     || change.kind() == StagedChange.Kind.EVICT
                     || (change.kind() != StagedChange.Kind.REPLICAS
                             && !settled.members().containsKey(change.node()))) {
-                warnings.add("left out: " + objection.get().reason());
+                warnings.add("left out: " + rejection.get().reason());
             } else {
-                String refusal = objection.get().reason() + ". To forget all staged changes: `gramme cluster cancel`";
-                return new Draft(Objection.of(refusal), changes, new PlannedMembers(settled), warnings);
+                String refusal = rejection.get().reason() + ". To forget all staged changes: `gramme cluster cancel`";
+                return new Draft(Rejection.of(refusal), changes, new PlannedMembers(settled), warnings);
             }
         }
         PlannedMembers members = new PlannedMembers(settled);
-        changes.forEach(change -> members.apply(change, records));
-        return new Draft(objectionToMembers(changes, members, warnings), changes, members, warnings);
+        changes.forEach(change -> members.apply(change, descriptors));
+        return new Draft(rejectionOfMembers(changes, members, warnings), changes, members, warnings);
     }
 
-    private Optional<Objection> objectionToMembers(
+    private Optional<Rejection> rejectionOfMembers(
             List<StagedChange> changes, PlannedMembers members, List<String> warnings) {
         if (changes.isEmpty()) {
-            return Objection.of(
+            return Rejection.of(
                     "nothing is staged" + (warnings.isEmpty() ? "" : " that is possible now (" + warnings.get(0) + ")")
                             + ": stage a change first, with `gramme cluster join`, `leave`, `replace`, `remove`, `weight`,"
                             + " `zone` or `replicas`");
         }
         if (members.byId().isEmpty()) {
-            return Objection.of("no member would be left");
+            return Rejection.of("no member would be left");
         }
         return members.byId().size() <= Ring.MAX_MEMBERS
                 ? Optional.empty()
-                : Objection.of(
+                : Rejection.of(
                         members.byId().size() + " members would be in the ring, which may have " + Ring.MAX_MEMBERS);
     }
 
@@ -168,9 +168,9 @@ final class RingPlanner {
         List<StagedChange> changes =
                 staged.stream().filter(c -> dead.contains(c.node())).toList();
         for (StagedChange change : changes) {
-            Optional<Objection> objection = changeValidator.objection(change, List.of());
-            if (objection.isPresent()) {
-                return ClusterCommandOutcome.refused(objection.get().reason());
+            Optional<Rejection> rejection = changeValidator.rejection(change, List.of());
+            if (rejection.isPresent()) {
+                return ClusterCommandOutcome.refused(rejection.get().reason());
             }
         }
         if (target == null) {
@@ -192,7 +192,7 @@ final class RingPlanner {
 
     private RingPlan plan(Ring after, List<StagedChange> changes, SortedSet<NodeId> excluded, List<String> warnings) {
         RingDiff diff = RingDiff.between(settled, after);
-        SortedMap<NodeId, Intake> intakes = storage.intakes(settled, after, records);
+        SortedMap<NodeId, Intake> intakes = storage.intakes(settled, after, descriptors);
         SortedMap<NodeId, RingMember> allMembers = new TreeMap<>(settled.members());
         allMembers.putAll(after.members());
         List<RingPlan.Share> shares = new ArrayList<>();

@@ -31,7 +31,7 @@ final class ChangeProgress {
         this.proposal = proposal;
         this.storage = storage;
         Topology topology = cluster.topology();
-        this.intakes = storage.intakes(topology.settled(), topology.latest(), cluster.records());
+        this.intakes = storage.intakes(topology.settled(), topology.latest(), cluster.descriptors());
     }
 
     /**
@@ -48,9 +48,9 @@ final class ChangeProgress {
     }
 
     private TransitionProgress progressOf(NodeId node) {
-        return cluster.records().get(node) instanceof MemberDescriptor record
-                        && proposal.equals(record.progress().proposal())
-                ? record.progress()
+        return cluster.descriptors().get(node) instanceof MemberDescriptor descriptor
+                        && proposal.equals(descriptor.progress().proposal())
+                ? descriptor.progress()
                 : TransitionProgress.NONE;
     }
 

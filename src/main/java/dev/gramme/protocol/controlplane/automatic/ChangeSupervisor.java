@@ -126,7 +126,7 @@ public final class ChangeSupervisor {
         KnownCluster cluster = known.get();
         List<Waiting> ended = waiting.stream()
                 .filter(each -> nowNanos - each.sinceNanos >= SURVEY_NANOS
-                        || cluster.records().keySet().stream()
+                        || cluster.descriptors().keySet().stream()
                                 .noneMatch(
                                         node -> cluster.isUp(node) && survey.isSilent(node, each.sinceNanos, cluster)))
                 .toList();

@@ -33,8 +33,8 @@ final class StorageSurvey {
 
     /** Asks all nodes that are up for their reports, and gives them this node's. */
     void ask(KnownCluster cluster, long nowNanos, List<ControlEffect> effects) {
-        heard.keySet().retainAll(cluster.records().keySet());
-        for (NodeId node : cluster.records().keySet()) {
+        heard.keySet().retainAll(cluster.descriptors().keySet());
+        for (NodeId node : cluster.descriptors().keySet()) {
             if (cluster.isUp(node) && canReport(node, cluster)) {
                 effects.add(
                         new ControlEffect.Send(node, new Message.StoragePoll(nowNanos, /* isAnswer= */ false, own)));
@@ -77,7 +77,7 @@ final class StorageSurvey {
 
     private boolean canReport(NodeId node, KnownCluster cluster) {
         return !node.equals(self)
-                && cluster.records().get(node) instanceof MemberDescriptor record
-                && record.wireFormat() >= Formats.STORAGE_REPORTS;
+                && cluster.descriptors().get(node) instanceof MemberDescriptor descriptor
+                && descriptor.wireFormat() >= Formats.STORAGE_REPORTS;
     }
 }

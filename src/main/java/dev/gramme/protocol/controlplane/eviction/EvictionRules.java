@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
@@ -151,9 +151,9 @@ record EvictionRules(
         // The member that is being evicted seems to be up, but perhaps only because this node has not noticed its
         // failure yet. So it counts as back only if it has also published this proposal, which it can't do while down.
         boolean isBack = cluster.isUp(member)
-                && cluster.records().get(member) instanceof MemberDescriptor record
-                && record.progress().settled() == proposal.base()
-                && proposal.id().equals(record.progress().proposal());
+                && cluster.descriptors().get(member) instanceof MemberDescriptor descriptor
+                && descriptor.progress().settled() == proposal.base()
+                && proposal.id().equals(descriptor.progress().proposal());
         return isBack ? Optional.of(member + " was back") : Optional.empty();
     }
 
@@ -209,21 +209,21 @@ record EvictionRules(
         return own.isComplete() ? Consent.GIVEN : Consent.INCOMPLETE;
     }
 
-    static Optional<Objection> objection(NodeId voter, Message.@Nullable EvictionAnswer answer, NodeId member) {
+    static Optional<Rejection> rejection(NodeId voter, Message.@Nullable EvictionAnswer answer, NodeId member) {
         if (answer == null) {
-            return Objection.of(voter + " does not answer, or runs an older version");
+            return Rejection.of(voter + " does not answer, or runs an older version");
         }
         return switch (answer.consent()) {
             case GIVEN -> Optional.empty();
-            case OTHER_RING -> Objection.of(voter + " has not settled on the same ring");
-            case NO_SETTING -> Objection.of(voter + " runs without --evict-after: set it on all members");
+            case OTHER_RING -> Rejection.of(voter + " has not settled on the same ring");
+            case NO_SETTING -> Rejection.of(voter + " runs without --evict-after: set it on all members");
             case TOO_EARLY ->
-                Objection.of(voter + " has not found " + member
+                Rejection.of(voter + " has not found " + member
                         + " down for the whole period yet, which starts again with each ring change");
             case INCOMPLETE ->
-                Objection.of(voter + " is rebuilding partitions, and " + member + " may hold what it lacks: bring "
+                Rejection.of(voter + " is rebuilding partitions, and " + member + " may hold what it lacks: bring "
                         + member + " back");
-            case NOT_EMPTY -> Objection.of(voter + " is handing off its data");
+            case NOT_EMPTY -> Rejection.of(voter + " is handing off its data");
         };
     }
 }

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.controlplane.eviction;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -97,8 +97,8 @@ public final class Evictor {
         for (NodeId voter : rules.voters(status)) {
             if (voter.equals(self)) {
                 answers.put(self, answer(asked, rules));
-            } else if (rules.cluster().records().get(voter) instanceof MemberDescriptor record
-                    && record.wireFormat() >= Formats.EVICTIONS) {
+            } else if (rules.cluster().descriptors().get(voter) instanceof MemberDescriptor descriptor
+                    && descriptor.wireFormat() >= Formats.EVICTIONS) {
                 effects.add(new ControlEffect.Send(voter, asked));
             }
         }
@@ -144,11 +144,11 @@ public final class Evictor {
             long nowNanos,
             List<ControlEffect> effects) {
         question = null;
-        Optional<Objection> objection = rules.voters(status).stream()
-                .flatMap(voter -> EvictionRules.objection(voter, answers.get(voter), asked.member()).stream())
+        Optional<Rejection> rejection = rules.voters(status).stream()
+                .flatMap(voter -> EvictionRules.rejection(voter, answers.get(voter), asked.member()).stream())
                 .findFirst();
-        if (objection.isPresent()) {
-            obstacle = afterWithdrawal(objection.get().reason());
+        if (rejection.isPresent()) {
+            obstacle = afterWithdrawal(rejection.get().reason());
             nextNanos = nowNanos;
             return;
         }

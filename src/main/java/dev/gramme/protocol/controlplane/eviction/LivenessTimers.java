@@ -12,9 +12,9 @@ import java.util.TreeMap;
  * start again when a ring change begins or ends, so that an eviction that was cancelled is not proposed again at once.
  */
 final class LivenessTimers {
-    private record Spell(boolean isDown, long bootId, long sinceNanos) {}
+    private record Interval(boolean isDown, long bootId, long sinceNanos) {}
 
-    private final SortedMap<NodeId, Spell> spells = new TreeMap<>();
+    private final SortedMap<NodeId, Interval> intervals = new TreeMap<>();
     private long epoch = -1;
     private long epochNanos;
     private long nowNanos;
@@ -25,32 +25,32 @@ final class LivenessTimers {
             epoch = cluster.topology().epoch();
             epochNanos = atNanos;
         }
-        spells.keySet().retainAll(cluster.topology().membersAndEvicted());
+        intervals.keySet().retainAll(cluster.topology().membersAndEvicted());
         for (NodeId node : cluster.topology().membersAndEvicted()) {
-            long bootId = cluster.records().get(node) instanceof MemberDescriptor record ? record.bootId() : 0;
-            spells.merge(
+            long bootId = cluster.descriptors().get(node) instanceof MemberDescriptor descriptor ? descriptor.bootId() : 0;
+            intervals.merge(
                     node,
-                    new Spell(cluster.isDown(node), bootId, atNanos),
+                    new Interval(cluster.isDown(node), bootId, atNanos),
                     (old, next) -> old.isDown == next.isDown && old.bootId == next.bootId ? old : next);
         }
     }
 
     boolean hasBeenDown(NodeId node, Duration period) {
-        return spells.get(node) instanceof Spell spell && spell.isDown && hasLasted(spell, period);
+        return intervals.get(node) instanceof Interval interval && interval.isDown && hasLasted(interval, period);
     }
 
     /** As {@link #hasBeenDown}, but regardless of ring changes. */
     boolean hasBeenAway(NodeId node, Duration period) {
-        return spells.get(node) instanceof Spell spell
-                && spell.isDown
-                && nowNanos - spell.sinceNanos >= period.toNanos();
+        return intervals.get(node) instanceof Interval interval
+                && interval.isDown
+                && nowNanos - interval.sinceNanos >= period.toNanos();
     }
 
     boolean hasBeenUp(NodeId node, Duration period) {
-        return spells.get(node) instanceof Spell spell && !spell.isDown && hasLasted(spell, period);
+        return intervals.get(node) instanceof Interval interval && !interval.isDown && hasLasted(interval, period);
     }
 
-    private boolean hasLasted(Spell spell, Duration period) {
-        return nowNanos - Math.max(spell.sinceNanos, epochNanos) >= period.toNanos();
+    private boolean hasLasted(Interval interval, Duration period) {
+        return nowNanos - Math.max(interval.sinceNanos, epochNanos) >= period.toNanos();
     }
 }

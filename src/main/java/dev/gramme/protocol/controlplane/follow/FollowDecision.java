@@ -1,7 +1,7 @@
 package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,9 +24,9 @@ import java.util.Optional;
 public record FollowDecision(
         RingStep ring,
         boolean mayStop,
-        Optional<Objection> stopObstacle,
+        Optional<Rejection> stopObstacle,
         List<NodeId> stalledLeaves,
-        Optional<Objection> readyObstacle) {
+        Optional<Rejection> readyObstacle) {
     /** Nothing to do, and the node keeps running. */
     public static final FollowDecision NONE =
             new FollowDecision(RingStep.NONE, false, Optional.empty(), List.of(), Optional.empty());

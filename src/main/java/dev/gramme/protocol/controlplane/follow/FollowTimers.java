@@ -72,10 +72,10 @@ final class FollowTimers {
 
     /** @param moved the pods that are in another zone now, which may be more than at the last observation */
     Situation.Elapsed elapsed(SortedMap<NodeId, String> moved, long nowNanos) {
-        long patienceNanos = timings.patience().toNanos();
+        long timeoutNanos = timings.timeout().toNanos();
         SortedSet<NodeId> longAbsent = new TreeSet<>();
         absentSinceNanos.forEach((member, sinceNanos) -> {
-            if (nowNanos - sinceNanos >= patienceNanos) {
+            if (nowNanos - sinceNanos >= timeoutNanos) {
                 longAbsent.add(member);
             }
         });
@@ -84,8 +84,8 @@ final class FollowTimers {
                         && nowNanos - sizeSinceNanos >= timings.stableSize().toNanos(),
                 moved.equals(movedPods)
                         && nowNanos - zonesSinceNanos >= timings.stableZones().toNanos(),
-                isTerminating && nowNanos - terminatingSinceNanos >= patienceNanos,
-                isTerminating && nowNanos - progressSinceNanos >= patienceNanos,
+                isTerminating && nowNanos - terminatingSinceNanos >= timeoutNanos,
+                isTerminating && nowNanos - progressSinceNanos >= timeoutNanos,
                 longAbsent);
     }
 }

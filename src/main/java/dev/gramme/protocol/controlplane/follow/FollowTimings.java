@@ -10,10 +10,10 @@ import java.time.Duration;
  * @param stableSize how long a size must stay the same before the ring follows it
  * @param stableZones the same for the zones (failure domains) that the pods announce. It is long, so that a rollout
  *     that changes all of them moves data once
- * @param patience the longest that a terminating pod waits for another member that is down, or for a reliable size,
+ * @param timeout the longest that a terminating pod waits for another member that is down, or for a reliable size,
  *     which tells whether the pod is being restarted or removed
  */
-public record FollowTimings(Duration stableSize, Duration stableZones, Duration patience) {
+public record FollowTimings(Duration stableSize, Duration stableZones, Duration timeout) {
     public static final FollowTimings DEFAULT =
             new FollowTimings(Duration.ofSeconds(10), Duration.ofMinutes(10), Duration.ofMinutes(10));
 }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * other nodes.
  *
  * @param topology its settled ring has version 0 if there is none
- * @param records the nodes' descriptors
+ * @param descriptors the nodes' descriptors
  * @param liveness of all known nodes, in the ring or not
  * @param hasSites whether zones are data centres
  */
 public record KnownCluster(
         Topology topology,
-        SortedMap<NodeId, MemberDescriptor> records,
+        SortedMap<NodeId, MemberDescriptor> descriptors,
         SortedMap<NodeId, Liveness> liveness,
         boolean hasSites) {
     boolean hasRing() {
@@ -39,13 +39,13 @@ public record KnownCluster(
 
     /** Whether the node has said that its disk takes no writes. */
     public boolean isFull(NodeId id) {
-        return records.get(id) instanceof MemberDescriptor record && !record.writable();
+        return descriptors.get(id) instanceof MemberDescriptor descriptor && !descriptor.writable();
     }
 
     /** Whether the node runs a version that answers no polls. */
     boolean isOlder(NodeId id) {
-        MemberDescriptor record = records.get(id);
-        return record != null && record.wireFormat() < Formats.FOLLOWING;
+        MemberDescriptor descriptor = descriptors.get(id);
+        return descriptor != null && descriptor.wireFormat() < Formats.FOLLOWING;
     }
 
     /**
@@ -59,6 +59,6 @@ public record KnownCluster(
 
     /** How far each node is with the ring change. */
     List<TransitionProgress> progress() {
-        return records.values().stream().map(MemberDescriptor::progress).toList();
+        return descriptors.values().stream().map(MemberDescriptor::progress).toList();
     }
 }

@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane.follow;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.PodStatus;
@@ -76,7 +76,7 @@ final class ResizeRules {
      * Objects if the stalled leaves have taken a majority of the members, or of some partition's owners, with them.
      * Requests then fail until an operator acts, so the set must not look as if it had started well.
      */
-    static Optional<Objection> readyObstacle(Situation situation) {
+    static Optional<Rejection> readyObstacle(Situation situation) {
         List<NodeId> stalled = stalledLeaves(situation);
         if (stalled.isEmpty()) {
             return Optional.empty();
@@ -86,7 +86,7 @@ final class ResizeRules {
                 .<Collection<NodeId>>flatMap(ring -> Stream.concat(Stream.of(ring.memberIds()), ring.owners().stream()))
                 .anyMatch(
                         voters -> 2 * voters.stream().filter(stalled::contains).count() >= voters.size());
-        return lacksMajority ? Objection.of(describeStalled(stalled, situation)) : Optional.empty();
+        return lacksMajority ? Rejection.of(describeStalled(stalled, situation)) : Optional.empty();
     }
 
     /** Whether {@link #decide} needs the other nodes' answers. */
@@ -104,13 +104,13 @@ final class ResizeRules {
         }
         List<RingMember> members = new ArrayList<>();
         for (NodeId pod : situation.pods().wanted(situation.size())) {
-            Optional<Objection> obstacle = obstacle(pod, situation);
+            Optional<Rejection> obstacle = obstacle(pod, situation);
             if (obstacle.isPresent()) {
                 return new RingStep.Blocked(obstacle.get().reason());
             }
-            MemberDescriptor record =
-                    Objects.requireNonNull(situation.cluster().records().get(pod));
-            members.add(new RingMember(pod, record.zone(), record.weight()));
+            MemberDescriptor descriptor =
+                    Objects.requireNonNull(situation.cluster().descriptors().get(pod));
+            members.add(new RingMember(pod, descriptor.zone(), descriptor.weight()));
         }
         return situation.pods().ordinal(situation.self()) == 0
                 ? new RingStep.Create(members, situation.dueReplicas())
@@ -128,14 +128,14 @@ final class ResizeRules {
         needed.removeIf(ring::isEvicted);
         SortedMap<NodeId, Long> freeBytes = new TreeMap<>();
         for (NodeId node : needed) {
-            Optional<Objection> obstacle = obstacle(node, situation);
+            Optional<Rejection> obstacle = obstacle(node, situation);
             if (obstacle.isPresent()) {
                 return new RingStep.Blocked(obstacle.get().reason());
             }
             freeBytes.put(
                     node, Objects.requireNonNull(situation.answers().get(node)).freeBytes());
         }
-        Optional<Objection> disagreement = disagreementOnReplicas(needed, situation);
+        Optional<Rejection> disagreement = disagreementOnReplicas(needed, situation);
         if (disagreement.isPresent()) {
             // The pods name different values of N, as during a rollout that changes it. That rollout may be waiting for
             // new pods to join, so blocking everything could deadlock. Leave out only the change of N.
@@ -158,13 +158,13 @@ final class ResizeRules {
     }
 
     /** All wanted pods must name the same N. Members of another set may also name none. */
-    private static Optional<Objection> disagreementOnReplicas(SortedSet<NodeId> nodes, Situation situation) {
+    private static Optional<Rejection> disagreementOnReplicas(SortedSet<NodeId> nodes, Situation situation) {
         for (NodeId node : nodes) {
             int theirs = Objects.requireNonNull(situation.answers().get(node)).wantedReplicas();
             boolean hasSay =
                     situation.pods().contains(node) ? !situation.pods().isSurplus(node, situation.size()) : theirs != 0;
             if (hasSay && theirs != situation.wantedReplicas()) {
-                return Objection.of(node + " does not have --follow-replicas " + situation.wantedReplicas()
+                return Rejection.of(node + " does not have --follow-replicas " + situation.wantedReplicas()
                         + ". Restart all nodes with the same number");
             }
         }
@@ -215,12 +215,12 @@ final class ResizeRules {
             return moved;
         }
         for (RingMember member : cluster.topology().settled().members().values()) {
-            MemberDescriptor record = cluster.records().get(member.id());
-            if (record != null
+            MemberDescriptor descriptor = cluster.descriptors().get(member.id());
+            if (descriptor != null
                     && pods.contains(member.id())
-                    && !RingMember.isNoZone(record.zone())
-                    && !record.zone().equals(member.zone())) {
-                moved.put(member.id(), record.zone());
+                    && !RingMember.isNoZone(descriptor.zone())
+                    && !descriptor.zone().equals(member.zone())) {
+                moved.put(member.id(), descriptor.zone());
             } else if (pods.contains(member.id()) && RingMember.isNoZone(member.zone())) {
                 // This pod has no zone in the ring, and announces none yet. If the pods got their zones one by one, the
                 // first would be alone in its zone, and so receive every partition. Move none until all have one.
@@ -231,26 +231,26 @@ final class ResizeRules {
     }
 
     /** Why a node can't take part in a change now; empty if it can. */
-    private static Optional<Objection> obstacle(NodeId node, Situation situation) {
+    private static Optional<Rejection> obstacle(NodeId node, Situation situation) {
         PodStatus answer = situation.answers().get(node);
         if (!situation.cluster().isPresent(node, answer)) {
-            return Objection.of(
+            return Rejection.of(
                     node + " is not running, or can't be reached. If its pod can't start and you have corrected"
                             + " the cause, delete the pod");
         }
         if (answer == null) {
-            return Objection.of(node + " runs an older version. Upgrade it");
+            return Rejection.of(node + " runs an older version. Upgrade it");
         }
         if (situation.pods().contains(node) && !situation.agreesOnSize(node, answer)) {
-            return Objection.of(node + " reads "
+            return Rejection.of(node + " reads "
                     + (answer.size() == PodStatus.UNKNOWN_SIZE ? "no size" : "the size " + answer.size())
                     + " instead of " + situation.size() + ". Check its log and its --follow");
         }
         if (situation.topology().settled().members().containsKey(node)) {
-            return answer.isComplete() ? Optional.empty() : Objection.of(node + " is rebuilding its data");
+            return answer.isComplete() ? Optional.empty() : Rejection.of(node + " is rebuilding its data");
         }
         return answer.stage() == PodStatus.Stage.RUNNING
                 ? Optional.empty()
-                : Objection.of(node + " is about to restart");
+                : Rejection.of(node + " is about to restart");
     }
 }

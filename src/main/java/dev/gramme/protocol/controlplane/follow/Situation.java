@@ -28,14 +28,14 @@ record Situation(
      * Which of the {@link FollowTimings} have passed.
      *
      * @param isSizeStable whether the size has been the same for long enough to act on it; likewise the pods' zones
-     * @param isOutOfPatience whether SIGTERM came too long ago to keep waiting for a size that is known and stable
+     * @param hasTimedOut whether SIGTERM came too long ago to keep waiting for a size that is known and stable
      * @param isChangeStuck whether no ring change has advanced for too long since SIGTERM
      * @param longAbsent the members that have been absent for too long since SIGTERM to wait for them
      */
     record Elapsed(
             boolean isSizeStable,
             boolean areZonesStable,
-            boolean isOutOfPatience,
+            boolean hasTimedOut,
             boolean isChangeStuck,
             SortedSet<NodeId> longAbsent) {}
 
@@ -82,7 +82,7 @@ record Situation(
 
     boolean doesAnyNodeKnowARing() {
         return answers.values().stream().anyMatch(PodStatus::hasRing)
-                || cluster.records().values().stream()
-                        .anyMatch(record -> record.progress().settled() > 0);
+                || cluster.descriptors().values().stream()
+                        .anyMatch(descriptor -> descriptor.progress().settled() > 0);
     }
 }

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
@@ -114,7 +114,7 @@ public final class SizeFollower {
         answers.clear();
         rivals.clear();
         if (own.isTerminating() || !cluster.hasRing() || ResizeRules.isAnyStepDue(situation(cluster, nowNanos))) {
-            for (NodeId node : cluster.records().keySet()) {
+            for (NodeId node : cluster.descriptors().keySet()) {
                 if (!node.equals(self) && !cluster.isDown(node) && !cluster.isOlder(node)) {
                     awaited.add(node);
                     out.send(node, new Message.PodPoll(round, false, statusFor(node, cluster)));
@@ -152,7 +152,7 @@ public final class SizeFollower {
             timers.absent(absent, nowNanos);
         }
         Situation situation = situation(cluster, nowNanos);
-        Optional<Objection> stopObstacle = own.isTerminating() ? StopRules.obstacle(situation) : Optional.empty();
+        Optional<Rejection> stopObstacle = own.isTerminating() ? StopRules.obstacle(situation) : Optional.empty();
         boolean mayStop = own.isTerminating() && stopObstacle.isEmpty();
         if (mayStop) {
             stage = PodStatus.Stage.STOPPING;
@@ -178,8 +178,8 @@ public final class SizeFollower {
     }
 
     private PodStatus statusFor(NodeId receiver, KnownCluster cluster) {
-        boolean isUnderstood = cluster.records().get(receiver) instanceof MemberDescriptor record
-                && record.wireFormat() >= Formats.FOLLOWED_REPLICAS;
+        boolean isUnderstood = cluster.descriptors().get(receiver) instanceof MemberDescriptor descriptor
+                && descriptor.wireFormat() >= Formats.FOLLOWED_REPLICAS;
         return new PodStatus(
                 own.size().pods(),
                 stage,

@@ -2,7 +2,7 @@ package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.PodStatus;
 import java.util.Objects;
@@ -22,17 +22,17 @@ final class StopRules {
     private StopRules() {}
 
     /** Returns what the node waits for; empty if it may stop. */
-    static Optional<Objection> obstacle(Situation situation) {
+    static Optional<Rejection> obstacle(Situation situation) {
         if (isWholeSetStopping(situation)) {
             return situation.size() == 0 && canFinishChange(situation)
-                    ? Objection.of("the ring change in progress must complete first")
+                    ? Rejection.of("the ring change in progress must complete first")
                     : Optional.empty();
         }
         if (situation.pods().isSurplus(situation.self(), situation.size())) {
             return obstacleToLeaving(situation);
         }
-        if (mayBeSurplus(situation) && !situation.elapsed().isOutOfPatience()) {
-            return Objection.of("it is not yet certain whether it restarts or leaves");
+        if (mayBeSurplus(situation) && !situation.elapsed().hasTimedOut()) {
+            return Rejection.of("it is not yet certain whether it restarts or leaves");
         }
         return otherOwners(situation).stream()
                 .map(owner -> obstacleToRestart(owner, situation))
@@ -68,30 +68,30 @@ final class StopRules {
             return false;
         }
         return topology.target() != null
-                || cluster.records().values().stream()
+                || cluster.descriptors().values().stream()
                         .filter(node -> !cluster.isDown(node.id()))
                         .anyMatch(node -> topology.members().contains(node.id())
                                 ? !hasSameRing(node.id(), situation)
                                 : node.storedBytes() > 0);
     }
 
-    private static Optional<Objection> obstacleToLeaving(Situation situation) {
+    private static Optional<Rejection> obstacleToLeaving(Situation situation) {
         if (situation.topology().membersAndEvicted().contains(situation.self())
                 || !situation.own().isEmpty()) {
-            return Objection.of("it has yet to hand off its data");
+            return Rejection.of("it has yet to hand off its data");
         }
         if (!situation.elapsed().isSizeStable()) {
-            return Objection.of("the size has only just changed, and a join may be in flight");
+            return Rejection.of("the size has only just changed, and a join may be in flight");
         }
         if (!situation.cluster().hasRing()) {
             return situation.doesAnyNodeKnowARing()
-                    ? Objection.of("it does not know yet whether it is a member")
+                    ? Rejection.of("it does not know yet whether it is a member")
                     : Optional.empty();
         }
         for (NodeId member : situation.topology().requiredMembers()) {
             if (!hasSameRing(member, situation)
                     && !situation.elapsed().longAbsent().contains(member)) {
-                return Objection.of(member + " has not confirmed that it has left");
+                return Rejection.of(member + " has not confirmed that it has left");
             }
         }
         return Optional.empty();
@@ -102,9 +102,9 @@ final class StopRules {
      * still need this node to complete a change.
      */
     private static boolean hasSameRing(NodeId member, Situation situation) {
-        MemberDescriptor theirs = situation.cluster().records().get(member);
+        MemberDescriptor theirs = situation.cluster().descriptors().get(member);
         MemberDescriptor own =
-                Objects.requireNonNull(situation.cluster().records().get(situation.self()));
+                Objects.requireNonNull(situation.cluster().descriptors().get(situation.self()));
         return theirs != null
                 && theirs.progress().settled() == own.progress().settled()
                 && Objects.equals(theirs.progress().proposal(), own.progress().proposal());
@@ -140,14 +140,14 @@ final class StopRules {
     }
 
     /** Returns why this pod must wait for another owner before it restarts; empty if it need not. */
-    private static Optional<Objection> obstacleToRestart(NodeId owner, Situation situation) {
+    private static Optional<Rejection> obstacleToRestart(NodeId owner, Situation situation) {
         PodStatus answer = situation.answers().get(owner);
         if (!situation.cluster().isPresent(owner, answer)) {
             // Another owner is down, so a restart would take a second replica away. But the rollout that restarts this
             // pod may be what repairs that owner, so wait only for a limited time.
             return situation.elapsed().longAbsent().contains(owner)
                     ? Optional.empty()
-                    : Objection.of(owner + ", another owner of its partitions, is down");
+                    : Rejection.of(owner + ", another owner of its partitions, is down");
         }
         if (answer == null) {
             return Optional.empty();
@@ -157,10 +157,10 @@ final class StopRules {
         if (!answer.isComplete()
                 && situation.elapsed().longAbsent().isEmpty()
                 && situation.topology().settled().members().containsKey(owner)) {
-            return Objection.of(owner + ", another owner of its partitions, is rebuilding its data");
+            return Rejection.of(owner + ", another owner of its partitions, is rebuilding its data");
         }
         boolean goesFirst =
                 answer.stage() == PodStatus.Stage.WAITING && PodSet.ORDER.compare(owner, situation.self()) > 0;
-        return goesFirst ? Objection.of(owner + " restarts first") : Optional.empty();
+        return goesFirst ? Rejection.of(owner + " restarts first") : Optional.empty();
     }
 }

@@ -15,9 +15,9 @@ public final class StopWait {
     private final long maxStuckPolls;
     private long stuckPolls;
 
-    /** @param patience how long a loop may be stuck without interruption */
-    public StopWait(Duration patience) {
-        this.maxStuckPolls = patience.toNanos() / POLL_NANOS;
+    /** @param timeout how long a loop may be stuck without interruption */
+    public StopWait(Duration timeout) {
+        this.maxStuckPolls = timeout.toNanos() / POLL_NANOS;
     }
 
     /**

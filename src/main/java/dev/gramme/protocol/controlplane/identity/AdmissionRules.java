@@ -4,11 +4,11 @@ import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.Provenance;
-import dev.gramme.protocol.message.Provenance.Fact;
+import dev.gramme.protocol.message.IdentityReport;
+import dev.gramme.protocol.message.IdentityReport.Fact;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,9 +17,9 @@ import java.util.function.Supplier;
  * Decides whether another node's data directory may be part of this node's cluster.
  *
  * @param isEmpty whether this node stores no values
- * @param isFirstRun whether this process started without a ring on its disk
+ * @param isFirstBoot whether this process started without a ring on its disk
  */
-record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, boolean isEmpty, boolean isFirstRun) {
+record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, boolean isEmpty, boolean isFirstBoot) {
 
     /**
      * A node's statement that the ring has reached a version.
@@ -29,21 +29,21 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     record Witness(NodeId node, long ringVersion, boolean isBacked) {}
 
     /** Returns why the sender is refused, in words that suit both sides; empty if it is accepted. */
-    Optional<Objection> objection(MemberDescriptor sender, Provenance theirs, Supplier<List<Witness>> witnesses) {
+    Optional<Rejection> rejection(MemberDescriptor sender, IdentityReport theirs, Supplier<List<Witness>> witnesses) {
         if (topology.settled().version() == 0 || theirs.ringVersion() == 0 || hasFoundedByMistake(theirs)) {
             return Optional.empty();
         }
-        Optional<Objection> objection = objectionToIdentity(sender, theirs);
-        if (objection.isEmpty() && isUnknownChange(theirs) && !isWitnessed(theirs.ringVersion(), witnesses.get())) {
-            return Objection.of(sender.id() + " has ring " + theirs.ringVersion() + ", a change that " + self
+        Optional<Rejection> rejection = rejectionOfIdentity(sender, theirs);
+        if (rejection.isEmpty() && isUnknownChange(theirs) && !isWitnessed(theirs.ringVersion(), witnesses.get())) {
+            return Rejection.of(sender.id() + " has ring " + theirs.ringVersion() + ", a change that " + self
                     + " took no part in and that the other members of its ring "
                     + topology.settled().version() + " do not confirm");
         }
-        return objection;
+        return rejection;
     }
 
     /** Returns what shows, without any witness, that the directory is not of this cluster; empty if nothing does. */
-    Optional<Objection> objectionToIdentity(MemberDescriptor sender, Provenance theirs) {
+    Optional<Rejection> rejectionOfIdentity(MemberDescriptor sender, IdentityReport theirs) {
         NodeId node = sender.id();
         boolean isListed = topology.membersAndEvicted().contains(node);
         // The sender has founded a cluster alone, but our later ring lists it, so it may be a member that has lost its
@@ -55,7 +55,7 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
             return Optional.empty();
         }
         if (identity.id() != 0 && theirs.clusterId() != 0 && identity.id() != theirs.clusterId()) {
-            return Objection.of(node + " belongs to another cluster (id " + ClusterIdentity.text(theirs.clusterId())
+            return Rejection.of(node + " belongs to another cluster (id " + ClusterIdentity.text(theirs.clusterId())
                     + ") than " + self + " (id " + ClusterIdentity.text(identity.id()) + ")");
         }
         // This cluster has an id, and the sender's directory is from a version without ids. It is foreign if this
@@ -65,11 +65,11 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
                 && theirs.clusterId() == 0
                 && theirs.has(Fact.PREDATES_IDS)
                 && (!identity.predatesIds() || isUnknownChange(theirs) || (theirs.has(Fact.MEMBER) && !isListed))) {
-            return Objection.of(node + " has a directory without a cluster id, which does not fit the history of "
+            return Rejection.of(node + " has a directory without a cluster id, which does not fit the history of "
                     + self + " (id " + ClusterIdentity.text(identity.id()) + ")");
         }
         return identity.contradicts(theirs.ringVersion(), theirs.ringHash())
-                ? Objection.of(node + " and " + self + " have used different rings of version " + theirs.ringVersion())
+                ? Rejection.of(node + " and " + self + " have used different rings of version " + theirs.ringVersion())
                 : Optional.empty();
     }
 
@@ -79,7 +79,7 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
      * leftover volume. So a node that has data believes only a running process that knew it before, which one on a
      * leftover volume can't have done.
      */
-    private boolean hasFoundedByMistake(Provenance theirs) {
+    private boolean hasFoundedByMistake(IdentityReport theirs) {
         Ring ring = topology.settled();
         boolean isProvisional =
                 ring.isOfLoneFounder() || (ring.version() == 1 && identity.id() == 0 && !identity.predatesIds());
@@ -87,11 +87,11 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
             return false;
         }
         boolean isSameCluster = identity.id() == theirs.clusterId();
-        return ((isFirstRun || isSameCluster) && theirs.has(Fact.KNEW_RECEIVER))
+        return ((isFirstBoot || isSameCluster) && theirs.has(Fact.KNEW_RECEIVER))
                 || (isEmpty && (ring.isOfLoneFounder() || theirs.has(Fact.BACKED)));
     }
 
-    private boolean isUnknownChange(Provenance theirs) {
+    private boolean isUnknownChange(IdentityReport theirs) {
         Ring latest = topology.latest();
         boolean isProposedHere = theirs.ringVersion() == latest.version() && theirs.ringHash() == latest.hash();
         return theirs.ringVersion() > topology.settled().version() && !isProposedHere;

@@ -8,8 +8,8 @@ import dev.gramme.protocol.controlplane.RingAgreement;
 import dev.gramme.protocol.membership.MembershipEffects;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.Provenance;
-import dev.gramme.protocol.message.Provenance.Fact;
+import dev.gramme.protocol.message.IdentityReport;
+import dev.gramme.protocol.message.IdentityReport.Fact;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -44,7 +44,7 @@ public final class ClusterIdAgreement {
     private long drawn;
 
     public ClusterIdAgreement(RingAgreement ring, Swim swim, MembershipEffects out, long nowNanos) {
-        this.self = swim.localRecord().id();
+        this.self = swim.localDescriptor().id();
         this.ring = ring;
         this.swim = swim;
         this.out = out;
@@ -63,7 +63,7 @@ public final class ClusterIdAgreement {
      *
      * @param before this node's ring before that
      */
-    public void heard(NodeId from, Provenance theirs, Ring before) {
+    public void heard(NodeId from, IdentityReport theirs, Ring before) {
         Topology topology = ring.newestTopology();
         if (theirs.has(Fact.PREDATES_IDS)) {
             ring.setIdentity(ring.identity().predatingIds());
@@ -95,7 +95,7 @@ public final class ClusterIdAgreement {
                                 !member.equals(self) && !Objects.equals(withoutId.get(member), settled.hash()))
                         .toList();
         if (toAsk.isEmpty() && (settled.members().size() == 1 || nowNanos - startedNanos >= ASK_NANOS)) {
-            drawn = new SplittableRandom(~swim.localRecord().bootId()).nextLong();
+            drawn = new SplittableRandom(~swim.localDescriptor().bootId()).nextLong();
             ring.setIdentity(ring.identity().withId(drawn));
         } else if (!toAsk.isEmpty() && nowNanos >= nextQuestionNanos) {
             nextQuestionNanos = nowNanos + ASK_NANOS / 2;
@@ -106,8 +106,8 @@ public final class ClusterIdAgreement {
     private boolean canAgree(Ring settled) {
         return ring.newestTopology().target() == null
                 && settled.memberIds().stream()
-                        .allMatch(member -> swim.record(member) instanceof MemberDescriptor record
-                                && record.wireFormat() >= Formats.CLUSTER_IDS
+                        .allMatch(member -> swim.descriptor(member) instanceof MemberDescriptor descriptor
+                                && descriptor.wireFormat() >= Formats.CLUSTER_IDS
                                 && swim.isAlive(member));
     }
 }

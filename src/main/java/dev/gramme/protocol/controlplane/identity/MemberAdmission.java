@@ -2,9 +2,9 @@ package dev.gramme.protocol.controlplane.identity;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.compat.OlderProvenance;
+import dev.gramme.protocol.compat.OlderIdentityReport;
 import dev.gramme.protocol.controlplane.RingAgreement;
 import dev.gramme.protocol.controlplane.identity.AdmissionRules.Witness;
 import dev.gramme.protocol.controlplane.identity.Callers.Caller;
@@ -12,8 +12,8 @@ import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.Provenance;
-import dev.gramme.protocol.message.Provenance.Fact;
+import dev.gramme.protocol.message.IdentityReport;
+import dev.gramme.protocol.message.IdentityReport.Fact;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handshake by which two nodes accept each other's {@link Provenance} before either merges an exchange.
+ * The handshake by which two nodes accept each other's {@link IdentityReport} before either merges an exchange.
  *
  * <p>A node's first message has none, because the receiver may run an older version. The receiver answers with its
  * own, the node judges it and sends its own with the verdict, and then both can decide. Every later exchange is judged
@@ -62,7 +62,7 @@ public final class MemberAdmission {
             BooleanSupplier isJoining,
             ClusterIdAgreement clusterId,
             LongSupplier storedBytes) {
-        this.self = swim.localRecord().id();
+        this.self = swim.localDescriptor().id();
         this.ring = ring;
         this.swim = swim;
         this.isJoining = isJoining;
@@ -81,30 +81,30 @@ public final class MemberAdmission {
 
     public Step judge(MemberDescriptor sender, Message.Sync sync, long nowNanos) {
         boolean isOlder = sender.wireFormat() < Formats.CLUSTER_IDS;
-        Provenance theirs = isOlder
-                ? OlderProvenance.of(sender, sync.ring(), ring.newestTopology().latest())
-                : sync.provenance();
+        IdentityReport theirs = isOlder
+                ? OlderIdentityReport.of(sender, sync.ring(), ring.newestTopology().latest())
+                : sync.identityReport();
         boolean hasRing = (theirs == null ? sender.progress().settled() : theirs.ringVersion()) > 0;
-        if (!hasRing && disputes().isShutOut()) {
+        if (!hasRing && rejectedPeers().isShutOut()) {
             // The sender has no ring, and this node seems to be the one on a foreign volume. An empty node adopts the
             // first ring that it gets, so an answer would draw it into the wrong cluster.
             return Step.IGNORE;
         }
         if (theirs == null) {
             boolean isAdmitted = swim.senderKind(sender.id(), sender.bootId()) == SenderKind.MEMBER;
-            return !hasRing || (isAdmitted && !isInDispute(sender.bootId())) ? Step.MERGE : Step.ANSWER;
+            return !hasRing || (isAdmitted && !isRejected(sender.bootId())) ? Step.MERGE : Step.ANSWER;
         }
-        boolean hasJudged = isOlder || theirs.judgedRun() == swim.localRecord().bootId();
-        Optional<Objection> ours = objectionTo(sender, theirs);
+        boolean hasJudged = isOlder || theirs.judgedBootId() == swim.localDescriptor().bootId();
+        Optional<Rejection> ours = rejectionOf(sender, theirs);
         boolean isDecided = hasJudged || !hasRing;
-        Optional<Objection> objection = ours.isEmpty() && hasJudged ? Objection.fromText(theirs.objection()) : ours;
-        if (!isDecided && objection.isEmpty() && callers.of(sender.bootId()) instanceof Caller before) {
+        Optional<Rejection> rejection = ours.isEmpty() && hasJudged ? Rejection.fromText(theirs.rejection()) : ours;
+        if (!isDecided && rejection.isEmpty() && callers.of(sender.bootId()) instanceof Caller before) {
             // The sender has not judged this process: its message was meant for the previous one. It does not show that
             // the sender has dropped its objection, so keep the one that is known.
-            objection = before.objection();
+            rejection = before.rejection();
         }
-        callers.heard(sender, theirs, objection, nowNanos);
-        if (objection.isEmpty() && isDecided) {
+        callers.heard(sender, theirs, rejection, nowNanos);
+        if (rejection.isEmpty() && isDecided) {
             return Step.MERGE;
         }
         if (!hasJudged) {
@@ -113,53 +113,53 @@ public final class MemberAdmission {
         return isOlder || sync.answersToFollow() == 0 ? Step.IGNORE : Step.ANSWER_LAST;
     }
 
-    private Optional<Objection> objectionTo(MemberDescriptor sender, Provenance theirs) {
+    private Optional<Rejection> rejectionOf(MemberDescriptor sender, IdentityReport theirs) {
         AdmissionRules rules = new AdmissionRules(
-                self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0, ring.isFirstRun());
+                self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0, ring.isFirstBoot());
         return isJoining.getAsBoolean()
                 ? Optional.empty()
-                : rules.objection(sender, theirs, () -> {
+                : rules.rejection(sender, theirs, () -> {
                     List<Witness> witnesses = new ArrayList<>(List.of(witness(sender, theirs)));
                     admitted()
-                            .forEach(record -> witnesses.add(
-                                    new Witness(record.id(), record.progress().settled(), false)));
+                            .forEach(descriptor -> witnesses.add(
+                                    new Witness(descriptor.id(), descriptor.progress().settled(), false)));
                     callers.all()
-                            .filter(caller -> rules.objectionToIdentity(caller.record(), caller.provenance())
+                            .filter(caller -> rules.rejectionOfIdentity(caller.descriptor(), caller.identityReport())
                                     .isEmpty())
-                            .forEach(caller -> witnesses.add(witness(caller.record(), caller.provenance())));
+                            .forEach(caller -> witnesses.add(witness(caller.descriptor(), caller.identityReport())));
                     return witnesses;
                 });
     }
 
-    private static Witness witness(MemberDescriptor node, Provenance provenance) {
-        return new Witness(node.id(), provenance.ringVersion(), provenance.has(Fact.BACKED));
+    private static Witness witness(MemberDescriptor node, IdentityReport identityReport) {
+        return new Witness(node.id(), identityReport.ringVersion(), identityReport.has(Fact.BACKED));
     }
 
     /** Returns what to show to the process that has called from this address; null if none has. */
-    public @Nullable Provenance provenanceFor(String address) {
+    public @Nullable IdentityReport identityReportFor(String address) {
         return callers.all()
-                .map(Caller::record)
-                .filter(record -> record.bridge().equals(address))
+                .map(Caller::descriptor)
+                .filter(descriptor -> descriptor.bridge().equals(address))
                 .findFirst()
-                .map(this::provenanceFor)
+                .map(this::identityReportFor)
                 .orElse(null);
     }
 
     /** Returns what to show to this process; null if it is unknown, or would not understand it. */
-    public @Nullable Provenance provenanceFor(@Nullable MemberDescriptor to) {
+    public @Nullable IdentityReport identityReportFor(@Nullable MemberDescriptor to) {
         if (to == null || to.wireFormat() < Formats.CLUSTER_IDS) {
             return null;
         }
         Ring settled = ring.newestTopology().settled();
-        Provenance own = isJoining.getAsBoolean()
-                ? new Provenance(0, 0, 0, EnumSet.noneOf(Fact.class), 0, "")
-                : new Provenance(
+        IdentityReport own = isJoining.getAsBoolean()
+                ? new IdentityReport(0, 0, 0, EnumSet.noneOf(Fact.class), 0, "")
+                : new IdentityReport(
                         clusterId.announced(), settled.version(), settled.hash(), facts(settled, to.id()), 0, "");
         Caller caller = callers.of(to.bootId());
         if (caller != null) {
             return own.judging(
                     to.bootId(),
-                    caller.objection().isEmpty() ? "" : Objection.toText(objectionTo(to, caller.provenance())));
+                    caller.rejection().isEmpty() ? "" : Rejection.toText(rejectionOf(to, caller.identityReport())));
         }
         return swim.senderKind(to.id(), to.bootId()) == SenderKind.MEMBER ? own.judging(to.bootId(), "") : own;
     }
@@ -178,12 +178,12 @@ public final class MemberAdmission {
                 settled.isOfLoneFounder() && settled.memberIds().contains(self);
             case BACKED -> hasMajority(settled) || hasHeardFromAll(settled);
             case LISTS_RECEIVER -> settled.lists(to);
-            case KNEW_RECEIVER -> swim.records().containsKey(to);
+            case KNEW_RECEIVER -> swim.descriptors().containsKey(to);
         };
     }
 
     private Stream<MemberDescriptor> admitted() {
-        return swim.records().values().stream().filter(record -> !isInDispute(record.bootId()));
+        return swim.descriptors().values().stream().filter(descriptor -> !isRejected(descriptor.bootId()));
     }
 
     private boolean hasMajority(Ring settled) {
@@ -196,24 +196,24 @@ public final class MemberAdmission {
     }
 
     private boolean hasHeardFromAll(Ring settled) {
-        SortedSet<NodeId> heard = new TreeSet<>(swim.records().keySet());
-        callers.all().forEach(caller -> heard.add(caller.record().id()));
+        SortedSet<NodeId> heard = new TreeSet<>(swim.descriptors().keySet());
+        callers.all().forEach(caller -> heard.add(caller.descriptor().id()));
         return heard.containsAll(settled.memberIds());
     }
 
     /** Whether nothing but the handshake may be taken from this process, even if gossip has introduced it. */
-    public boolean isInDispute(long bootId) {
-        return callers.of(bootId) instanceof Caller caller && caller.isInDispute();
+    public boolean isRejected(long bootId) {
+        return callers.of(bootId) instanceof Caller caller && caller.isRejected();
     }
 
-    public Disputes disputes() {
+    public RejectedPeers rejectedPeers() {
         SortedMap<NodeId, String> reasons = new TreeMap<>();
         callers.all()
-                .filter(Caller::isInDispute)
+                .filter(Caller::isRejected)
                 .forEach(caller -> reasons.put(
-                        caller.record().id(), caller.objection().orElseThrow().reason()));
+                        caller.descriptor().id(), caller.rejection().orElseThrow().reason()));
         Ring settled = ring.newestTopology().settled();
-        return new Disputes(
+        return new RejectedPeers(
                 reasons, reasons.keySet().stream().anyMatch(settled.memberIds()::contains) && !hasMajority(settled));
     }
 }

@@ -5,7 +5,7 @@
  * <p>Two nodes work together only after each has accepted the other's provenance ({@link MemberAdmission}), by the
  * {@link AdmissionRules}. Until then they merge no member records, rings, buckets or access keys, and handle none of
  * each other's requests ({@link HeldMessages}). A refusal changes nothing on either disk, and both sides report it
- * ({@link Disputes}).
+ * ({@link RejectedPeers}).
  *
  * <p>For example, n3 is started on a volume of an earlier installation, and introduces itself to n1. Instead of merging
  * anything, n1 answers with its provenance: its cluster id, and the version and hash of its ring. The id differs from

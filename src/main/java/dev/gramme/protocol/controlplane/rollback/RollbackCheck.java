@@ -4,13 +4,13 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.controlplane.ActorFate;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.DiskMark;
+import dev.gramme.protocol.message.DiskEpoch;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.TreeSet;
  */
 public final class RollbackCheck {
     /** How long the check waits for silent members after the first answer, in addition to two round trips. */
-    private static final long PATIENCE_NANOS = 1_000_000_000L;
+    private static final long TIMEOUT_NANOS = 1_000_000_000L;
 
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -34,9 +34,9 @@ public final class RollbackCheck {
     private final long bootId;
     private final long roundTripNanos;
     private final boolean isDiskNew;
-    private final SavedMarks marksAtStart;
-    private final MarkJournal journal;
-    private final SortedMap<NodeId, MarkWitness> witnesses = new TreeMap<>();
+    private final SavedDiskEpochs epochsAtStart;
+    private final DiskEpochJournal journal;
+    private final SortedMap<NodeId, DiskEpochWitness> witnesses = new TreeMap<>();
     private final SortedSet<NodeId> sharingPartitions = new TreeSet<>();
     private Topology topology;
     private long deadlineNanos = NEVER;
@@ -47,13 +47,13 @@ public final class RollbackCheck {
     private boolean isActorSettled;
 
     /** @param isDiskNew whether the disk holds no ring */
-    public RollbackCheck(ControlSettings settings, SavedMarks saved, boolean isDiskNew, Topology topology) {
+    public RollbackCheck(ControlSettings settings, SavedDiskEpochs saved, boolean isDiskNew, Topology topology) {
         this.self = settings.self();
         this.bootId = settings.bootId();
         this.roundTripNanos = settings.timings().zoneRoundTripMillis() * 1_000_000L;
         this.isDiskNew = isDiskNew;
-        this.marksAtStart = saved;
-        this.journal = new MarkJournal(bootId, saved);
+        this.epochsAtStart = saved;
+        this.journal = new DiskEpochJournal(bootId, saved);
         this.topology = topology;
         findWitnesses();
         this.hasHeardEnough = hasRing() && awaited().isEmpty();
@@ -75,7 +75,7 @@ public final class RollbackCheck {
 
     /** Whether this node's disk has a mark of the member, which therefore has run a version that makes them. */
     public boolean remembers(NodeId member) {
-        return !journal.durable().of(member).equals(DiskMark.NONE);
+        return !journal.durable().of(member).equals(DiskEpoch.NONE);
     }
 
     /** Returns the newest message format that a {@linkplain #remembers remembered} member is known to understand. */
@@ -90,29 +90,29 @@ public final class RollbackCheck {
     }
 
     /** Returns whether the message has revealed a rollback. */
-    public boolean received(NodeId from, Message.DiskMarks marks, Swim swim, List<ControlEffect> effects) {
+    public boolean received(NodeId from, Message.DiskEpochs epochs, Swim swim, List<ControlEffect> effects) {
         if (from.equals(self)) {
             return false;
         }
         boolean isRolledBack = false;
-        if (swim.senderKind(from, marks.bootId()) == SenderKind.MEMBER && marks.receiverBootId() == bootId) {
+        if (swim.senderKind(from, epochs.bootId()) == SenderKind.MEMBER && epochs.receiverBootId() == bootId) {
             journal.remember(
-                    from, marks.own(), Objects.requireNonNull(swim.record(from)).wireFormat());
-            MarkWitness witness = witnesses.get(from);
+                    from, epochs.own(), Objects.requireNonNull(swim.descriptor(from)).wireFormat());
+            DiskEpochWitness witness = witnesses.get(from);
             if (witness != null) {
-                witness.heard(marks);
-                isRolledBack = compare(marks.remembered(), from);
+                witness.heard(epochs);
+                isRolledBack = compare(epochs.remembered(), from);
             }
         }
-        if (!marks.isAnswer()) {
-            effects.add(answer(from, marks.bootId()));
+        if (!epochs.isAnswer()) {
+            effects.add(answer(from, epochs.bootId()));
         }
         return isRolledBack;
     }
 
-    private boolean compare(DiskMark remembered, NodeId witness) {
+    private boolean compare(DiskEpoch remembered, NodeId witness) {
         if (journal.latest().accountsFor(remembered)) {
-            journal.beginRun();
+            journal.beginBoot();
             return false;
         }
         // The witness remembers a mark that this disk lacks. If the disk was empty at the start and an earlier process
@@ -126,12 +126,12 @@ public final class RollbackCheck {
     }
 
     /** Tells the members whose new runs are on the disk now, because they wait for that to resume their actors. */
-    public void writeEnded(ControlEvent.MarksSaved outcome, List<ControlEffect> effects) {
-        SavedMarks before = journal.durable();
+    public void writeEnded(ControlEvent.EpochsSaved outcome, List<ControlEffect> effects) {
+        SavedDiskEpochs before = journal.durable();
         journal.writeEnded(outcome);
-        journal.durable().ofMembers().forEach((member, mark) -> {
-            if (!mark.isOfSameRun(before.of(member))) {
-                effects.add(answer(member, mark.bootId()));
+        journal.durable().ofMembers().forEach((member, epoch) -> {
+            if (!epoch.isOfSameBoot(before.of(member))) {
+                effects.add(answer(member, epoch.bootId()));
             }
         });
     }
@@ -143,29 +143,29 @@ public final class RollbackCheck {
         }
         if (swim.changes() != lastMemberChanges) {
             lastMemberChanges = swim.changes();
-            swim.records().forEach((member, record) -> journal.limitFormat(member, record.wireFormat()));
+            swim.descriptors().forEach((member, descriptor) -> journal.limitFormat(member, descriptor.wireFormat()));
         }
         journal.writeIfDue(nowNanos, effects);
-        DiskMark latest = journal.durable().latestOf(bootId);
+        DiskEpoch latest = journal.durable().latestOf(bootId);
         witnesses.forEach((member, witness) -> {
             if (witness.remembers(latest)) {
                 return;
             }
-            MemberDescriptor record = swim.record(member);
-            if (record != null && swim.isAlive(member) && !isOlder(record)) {
-                DiskMark mark = witness.markToTell(journal.durable(), bootId);
-                if (witness.isDue(mark, sharingPartitions.contains(member), roundTripNanos, nowNanos)) {
-                    witness.sent(mark, nowNanos);
-                    effects.add(message(member, record.bootId(), mark, /* isAnswer= */ false));
+            MemberDescriptor descriptor = swim.descriptor(member);
+            if (descriptor != null && swim.isAlive(member) && !isOlder(descriptor)) {
+                DiskEpoch epoch = witness.epochToTell(journal.durable(), bootId);
+                if (witness.isDue(epoch, sharingPartitions.contains(member), roundTripNanos, nowNanos)) {
+                    witness.sent(epoch, nowNanos);
+                    effects.add(message(member, descriptor.bootId(), epoch, /* isAnswer= */ false));
                 }
             }
         });
         if (!hasHeardEnough && hasRing()) {
             countAnswers(swim, nowNanos);
         }
-        if (!isActorSettled && isPassed() && isRunKnownToAll()) {
+        if (!isActorSettled && isPassed() && isBootKnownToAll()) {
             isActorSettled = true;
-            effects.add(new ControlEffect.SettleActor(actorFate()));
+            effects.add(new ControlEffect.SettleActor(actorReuse()));
         }
     }
 
@@ -175,7 +175,7 @@ public final class RollbackCheck {
         }
         journal.retain(topology.membersAndEvicted());
         witnesses.keySet().retainAll(topology.members());
-        topology.members().forEach(member -> witnesses.putIfAbsent(member, new MarkWitness()));
+        topology.members().forEach(member -> witnesses.putIfAbsent(member, new DiskEpochWitness()));
         witnesses.remove(self);
         sharingPartitions.clear();
         for (int partition = 0; partition < topology.settled().partitions(); partition++) {
@@ -193,8 +193,8 @@ public final class RollbackCheck {
     }
 
     private void countAnswers(Swim swim, long nowNanos) {
-        long patienceEndNanos = nowNanos + PATIENCE_NANOS + 2 * roundTripNanos;
-        deadlineAloneNanos = Math.min(deadlineAloneNanos, patienceEndNanos);
+        long timeoutAtNanos = nowNanos + TIMEOUT_NANOS + 2 * roundTripNanos;
+        deadlineAloneNanos = Math.min(deadlineAloneNanos, timeoutAtNanos);
         hasWaitedAlone = nowNanos >= deadlineAloneNanos;
 
         List<NodeId> awaited = awaited();
@@ -203,45 +203,45 @@ public final class RollbackCheck {
         // While no member has answered, nothing shows whether the disk was rolled back, so the check can't time out.
         // After the first answer, it waits a limited time for the silent members that are not known to be down.
         if (awaited.isEmpty() || silent.size() < awaited.size()) {
-            deadlineNanos = Math.min(deadlineNanos, patienceEndNanos);
+            deadlineNanos = Math.min(deadlineNanos, timeoutAtNanos);
             hasHeardEnough = nowNanos >= deadlineNanos
-                    || silent.stream().allMatch(member -> swim.records().containsKey(member) && !swim.isAlive(member));
+                    || silent.stream().allMatch(member -> swim.descriptors().containsKey(member) && !swim.isAlive(member));
         }
     }
 
     /** A member with an older version has nothing to tell, so it is enough to know of it. */
     private boolean isSilent(NodeId member, Swim swim) {
-        MemberDescriptor record = swim.record(member);
-        return record == null
-                || !(isOlder(record)
+        MemberDescriptor descriptor = swim.descriptor(member);
+        return descriptor == null
+                || !(isOlder(descriptor)
                         || Objects.requireNonNull(witnesses.get(member)).hasAnswered());
     }
 
-    private static boolean isOlder(MemberDescriptor record) {
-        return record.wireFormat() < Formats.DISK_MARKS;
+    private static boolean isOlder(MemberDescriptor descriptor) {
+        return descriptor.wireFormat() < Formats.DISK_EPOCHS;
     }
 
-    private boolean isRunKnownToAll() {
-        return hasRing() && witnesses.values().stream().allMatch(witness -> witness.hasSavedRun(bootId));
+    private boolean isBootKnownToAll() {
+        return hasRing() && witnesses.values().stream().allMatch(witness -> witness.hasSavedBoot(bootId));
     }
 
-    private ActorFate actorFate() {
+    private ActorReuse actorReuse() {
         if (witnesses.isEmpty()) {
-            return ActorFate.SKIP_AHEAD;
+            return ActorReuse.SKIP_AHEAD;
         }
         boolean hasOneKeptRunning = witnesses.entrySet().stream()
-                .anyMatch(witness -> witness.getValue().hasWatchedSince(marksAtStart.of(witness.getKey())));
-        return hasOneKeptRunning ? ActorFate.RESUME : ActorFate.RENEW;
+                .anyMatch(witness -> witness.getValue().hasWatchedSince(epochsAtStart.of(witness.getKey())));
+        return hasOneKeptRunning ? ActorReuse.RESUME : ActorReuse.RENEW;
     }
 
     private ControlEffect answer(NodeId to, long receiverBootId) {
-        return message(to, receiverBootId, DiskMark.NONE, /* isAnswer= */ true);
+        return message(to, receiverBootId, DiskEpoch.NONE, /* isAnswer= */ true);
     }
 
-    private ControlEffect message(NodeId to, long receiverBootId, DiskMark own, boolean isAnswer) {
-        DiskMark remembered = journal.latest().of(to);
-        boolean isSaved = journal.durable().of(to).isOfSameRun(remembered);
+    private ControlEffect message(NodeId to, long receiverBootId, DiskEpoch own, boolean isAnswer) {
+        DiskEpoch remembered = journal.latest().of(to);
+        boolean isSaved = journal.durable().of(to).isOfSameBoot(remembered);
         return new ControlEffect.Send(
-                to, new Message.DiskMarks(bootId, receiverBootId, own, remembered, isSaved, isAnswer));
+                to, new Message.DiskEpochs(bootId, receiverBootId, own, remembered, isSaved, isAnswer));
     }
 }

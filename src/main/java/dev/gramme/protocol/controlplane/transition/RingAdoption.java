@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
 import java.util.Objects;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides whether this node adopts the ring that another member has sent.
  * {@link dev.gramme.protocol.controlplane.RingAgreement} asks for each ring table that arrives, and carries out the
- * {@link Verdict}.
+ * {@link Decision}.
  *
  * <p>Normally the ring with the higher version wins. This class recognises the exceptions:
  *
@@ -30,29 +30,29 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RingAdoption {
     /** The decision about another member's ring. */
-    public sealed interface Verdict {
+    public sealed interface Decision {
         /** The sender has no ring, or a transition that this node must not take from it. Nothing is merged. */
-        record Ignore() implements Verdict {}
+        record Ignore() implements Decision {}
 
         /** The two rings are incompatible. The reason is for operators. */
-        record Refuse(String reason) implements Verdict {}
+        record Refuse(String reason) implements Decision {}
 
         /** The sender's ring is the same as this node's, or older. */
-        record KeepOwn() implements Verdict {}
+        record KeepOwn() implements Decision {}
 
         /**
          * The sender's ring is a later one.
          *
          * @param isLeftOut whether this node was removed from it by force
          */
-        record AdoptLater(boolean isLeftOut) implements Verdict {}
+        record AdoptLater(boolean isLeftOut) implements Decision {}
 
         /**
          * This node takes the sender's ring and its transition in progress, of which it remembers nothing.
          *
          * @param isForgotten whether this node knew them before it lost its disk; otherwise it just has no ring
          */
-        record AdoptWithoutMemory(boolean isForgotten) implements Verdict {}
+        record AdoptWithoutMemory(boolean isForgotten) implements Decision {}
     }
 
     private final NodeId self;
@@ -90,8 +90,8 @@ public final class RingAdoption {
     }
 
     /** Must be called with all known members before this node answers the next message. */
-    public void membersChanged(SortedMap<NodeId, MemberDescriptor> records) {
-        wipedFirstNode.membersChanged(records);
+    public void membersChanged(SortedMap<NodeId, MemberDescriptor> descriptors) {
+        wipedFirstNode.membersChanged(descriptors);
     }
 
     /**
@@ -99,56 +99,56 @@ public final class RingAdoption {
      *
      * @param theirLineage 0 if it is not known
      */
-    public Verdict judge(
-            RingSnapshot other, long theirLineage, NodeId from, SortedMap<NodeId, MemberDescriptor> records) {
+    public Decision judge(
+            RingSnapshot other, long theirLineage, NodeId from, SortedMap<NodeId, MemberDescriptor> descriptors) {
         Ring theirs = other.settled();
         Ring mine = transition.settled();
         if (theirs.version() == 0) {
-            return new Verdict.Ignore();
+            return new Decision.Ignore();
         }
         bootstrap.ringReceived();
-        Optional<Objection> shapeObjection = RingGossip.shapeObjection(theirs, mine);
-        if (shapeObjection.isPresent()) {
-            return new Verdict.Refuse("its ring " + shapeObjection.get().reason() + ": it belongs to another cluster");
+        Optional<Rejection> shapeRejection = RingGossip.shapeRejection(theirs, mine);
+        if (shapeRejection.isPresent()) {
+            return new Decision.Refuse("its ring " + shapeRejection.get().reason() + ": it belongs to another cluster");
         }
         // The cluster's N was changed, and this node, a founder, has since lost its disk and made a first ring with the
         // new N. That ring has another lineage, so the node would refuse its own cluster. Take the sender's instead.
         if (lineage != theirLineage && wipedFirstNode.isRefoundedWithLaterReplicas(mine, theirs, theirLineage)) {
             lineage = theirLineage;
         }
-        Optional<Objection> lineageObjection = RingGossip.lineageObjection(theirs, mine, lineage, theirLineage);
-        if (lineageObjection.isPresent()) {
-            return new Verdict.Refuse(lineageObjection.get().reason());
+        Optional<Rejection> lineageRejection = RingGossip.lineageRejection(theirs, mine, lineage, theirLineage);
+        if (lineageRejection.isPresent()) {
+            return new Decision.Refuse(lineageRejection.get().reason());
         }
-        Verdict verdict = judgeRingOfSameCluster(other, from, records);
-        boolean isAccepted = !(verdict instanceof Verdict.Ignore || verdict instanceof Verdict.Refuse);
+        Decision decision = judgeRingOfSameCluster(other, from, descriptors);
+        boolean isAccepted = !(decision instanceof Decision.Ignore || decision instanceof Decision.Refuse);
         if (isAccepted && lineage == 0) {
             lineage = theirLineage;
         }
-        return verdict;
+        return decision;
     }
 
-    private Verdict judgeRingOfSameCluster(
-            RingSnapshot other, NodeId from, SortedMap<NodeId, MemberDescriptor> records) {
+    private Decision judgeRingOfSameCluster(
+            RingSnapshot other, NodeId from, SortedMap<NodeId, MemberDescriptor> descriptors) {
         Ring theirs = other.settled();
         Ring mine = transition.settled();
         Proposal proposal = other.proposal();
         boolean isForgotten =
-                hasForgottenRing(theirs) || (theirs.equals(mine) && hasForgottenTransition(proposal, records));
+                hasForgottenRing(theirs) || (theirs.equals(mine) && hasForgottenTransition(proposal, descriptors));
         if (mine.version() == 0 || isForgotten) {
-            boolean mayAdopt = proposal == null || bootstrap.mayAdoptTransitionFrom(from, theirs, proposal, records);
-            return mayAdopt ? new Verdict.AdoptWithoutMemory(isForgotten) : new Verdict.Ignore();
+            boolean mayAdopt = proposal == null || bootstrap.mayAdoptTransitionFrom(from, theirs, proposal, descriptors);
+            return mayAdopt ? new Decision.AdoptWithoutMemory(isForgotten) : new Decision.Ignore();
         }
         if (theirs.version() > mine.version()) {
-            return new Verdict.AdoptLater(isLeftOut(theirs, mine));
+            return new Decision.AdoptLater(isLeftOut(theirs, mine));
         }
         if (theirs.version() == mine.version() && !theirs.equals(mine)) {
-            return new Verdict.Refuse("its ring differs from this node's ring of the same version " + mine.version()
+            return new Decision.Refuse("its ring differs from this node's ring of the same version " + mine.version()
                     + ": their lists of members, zones, weights or --replicas differ; make them the same, and start the node whose"
                     + " list was wrong with an empty data directory, because the ring on its disk takes precedence."
                     + " If that node has taken writes, export them first");
         }
-        return new Verdict.KeepOwn();
+        return new Decision.KeepOwn();
     }
 
     /**
@@ -184,7 +184,7 @@ public final class RingAdoption {
     }
 
     /** Whether this node took part in this transition before it lost its disk. */
-    private boolean hasForgottenTransition(@Nullable Proposal inProgress, SortedMap<NodeId, MemberDescriptor> records) {
-        return inProgress != null && transition.proposal() == null && wipedFirstNode.tookPartIn(inProgress, records);
+    private boolean hasForgottenTransition(@Nullable Proposal inProgress, SortedMap<NodeId, MemberDescriptor> descriptors) {
+        return inProgress != null && transition.proposal() == null && wipedFirstNode.tookPartIn(inProgress, descriptors);
     }
 }

@@ -48,27 +48,27 @@ public final class RingBootstrap {
     }
 
     /** The ring to use now that a member has answered; null if a member knows a later one, or there is none. */
-    public @Nullable Ring memberAnswered(SortedMap<NodeId, MemberDescriptor> records) {
+    public @Nullable Ring memberAnswered(SortedMap<NodeId, MemberDescriptor> descriptors) {
         hasMemberAnswered = true;
-        return membersChanged(records);
+        return membersChanged(descriptors);
     }
 
     /** The same after the descriptors of members have changed. */
-    public @Nullable Ring membersChanged(SortedMap<NodeId, MemberDescriptor> records) {
+    public @Nullable Ring membersChanged(SortedMap<NodeId, MemberDescriptor> descriptors) {
         // The listed ring must not be used if some member has a ring, nor before any member has answered, because one
         // might have.
         boolean isRingKnown = hasReceivedRing || !hasMemberAnswered;
-        for (MemberDescriptor record : records.values()) {
-            isRingKnown |= record.progress().settled() > 0 && !record.id().equals(self);
+        for (MemberDescriptor descriptor : descriptors.values()) {
+            isRingKnown |= descriptor.progress().settled() > 0 && !descriptor.id().equals(self);
         }
         Ring listed = listedRing;
-        return isRingKnown || listed == null ? null : firstRing(listed, records);
+        return isRingKnown || listed == null ? null : firstRing(listed, descriptors);
     }
 
     /** Why there is no first ring yet, for operators; empty unless the zone of a member is missing. */
-    public List<String> waitingFor(SortedMap<NodeId, MemberDescriptor> records) {
+    public List<String> waitingFor(SortedMap<NodeId, MemberDescriptor> descriptors) {
         Ring listed = listedRing;
-        List<NodeId> missing = listed == null ? List.of() : missingZones(listed, records);
+        List<NodeId> missing = listed == null ? List.of() : missingZones(listed, descriptors);
         return missing.isEmpty()
                 ? List.of()
                 : List.of("the first ring is made when all listed members have reported their zones; still missing is"
@@ -89,13 +89,13 @@ public final class RingBootstrap {
      * ask. Then any node that takes part is enough, as long as no known node reads from the owners of a rival.
      */
     public boolean mayAdoptTransitionFrom(
-            NodeId from, Ring settled, Proposal proposal, SortedMap<NodeId, MemberDescriptor> records) {
+            NodeId from, Ring settled, Proposal proposal, SortedMap<NodeId, MemberDescriptor> descriptors) {
         boolean wasAlone = settled.members().size() == 1 && settled.members().containsKey(self);
         return !proposal.excluded().contains(from)
                 && (settled.members().containsKey(from)
                         || (wasAlone
-                                && records.values().stream()
-                                        .noneMatch(record -> readsFromRival(record.progress(), proposal))));
+                                && descriptors.values().stream()
+                                        .noneMatch(descriptor -> readsFromRival(descriptor.progress(), proposal))));
     }
 
     private static boolean readsFromRival(TransitionProgress progress, Proposal proposal) {
@@ -144,24 +144,24 @@ public final class RingBootstrap {
      * @param listed the configured ring; a member of zone {@link RingMember#UNKNOWN_ZONE} reports its zone itself
      * @return null if a zone is still missing, or another node makes the ring
      */
-    private @Nullable Ring firstRing(Ring listed, SortedMap<NodeId, MemberDescriptor> records) {
+    private @Nullable Ring firstRing(Ring listed, SortedMap<NodeId, MemberDescriptor> descriptors) {
         if (listed.members().values().stream().noneMatch(RingBootstrap::choosesItsZone)) {
             return listed;
         }
         if (!self.equals(listed.members().firstKey())
-                || !missingZones(listed, records).isEmpty()) {
+                || !missingZones(listed, descriptors).isEmpty()) {
             return null;
         }
         List<RingMember> members = listed.members().values().stream()
-                .map(member -> choosesItsZone(member) ? withReportedZone(member, records) : member)
+                .map(member -> choosesItsZone(member) ? withReportedZone(member, descriptors) : member)
                 .toList();
         return Claim.first(listed.partitions(), listed.replicas(), members);
     }
 
     /** The members whose zones are not known yet. */
-    private static List<NodeId> missingZones(Ring listed, SortedMap<NodeId, MemberDescriptor> records) {
+    private static List<NodeId> missingZones(Ring listed, SortedMap<NodeId, MemberDescriptor> descriptors) {
         return listed.members().values().stream()
-                .filter(member -> choosesItsZone(member) && !records.containsKey(member.id()))
+                .filter(member -> choosesItsZone(member) && !descriptors.containsKey(member.id()))
                 .map(RingMember::id)
                 .toList();
     }
@@ -170,8 +170,8 @@ public final class RingBootstrap {
         return member.zone().equals(RingMember.UNKNOWN_ZONE);
     }
 
-    private static RingMember withReportedZone(RingMember member, SortedMap<NodeId, MemberDescriptor> records) {
-        MemberDescriptor record = Objects.requireNonNull(records.get(member.id()));
-        return new RingMember(member.id(), record.zone(), member.weight());
+    private static RingMember withReportedZone(RingMember member, SortedMap<NodeId, MemberDescriptor> descriptors) {
+        MemberDescriptor descriptor = Objects.requireNonNull(descriptors.get(member.id()));
+        return new RingMember(member.id(), descriptor.zone(), member.weight());
     }
 }

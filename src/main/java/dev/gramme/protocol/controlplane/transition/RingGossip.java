@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane.transition;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.StagedChange;
@@ -71,10 +71,10 @@ public final class RingGossip {
     }
 
     /** How the two rings differ in what is fixed for the life of a cluster; empty if they do not. */
-    public static Optional<Objection> shapeObjection(Ring other, Ring mine) {
+    public static Optional<Rejection> shapeRejection(Ring other, Ring mine) {
         return other.partitions() == mine.partitions()
                 ? Optional.empty()
-                : Objection.of("has Q = " + other.partitions() + ", this node Q = " + mine.partitions()
+                : Rejection.of("has Q = " + other.partitions() + ", this node Q = " + mine.partitions()
                         + ", which is fixed for a cluster's life");
     }
 
@@ -100,7 +100,7 @@ public final class RingGossip {
      * @param lineage of this node's ring; 0 if it is not known
      * @param theirLineage of the other ring; 0 if it is not known
      */
-    public static Optional<Objection> lineageObjection(Ring other, Ring mine, long lineage, long theirLineage) {
+    public static Optional<Rejection> lineageRejection(Ring other, Ring mine, long lineage, long theirLineage) {
         Set<NodeId> theirs = other.memberIds();
         Set<NodeId> ours = mine.memberIds();
         if (ours.isEmpty() || theirs.isEmpty()) {
@@ -114,7 +114,7 @@ public final class RingGossip {
                 && (ours.stream().anyMatch(other::lists) || theirs.stream().anyMatch(mine::lists))) {
             return Optional.empty();
         }
-        return Objection.of("its ring " + other.version() + " of " + theirs
+        return Rejection.of("its ring " + other.version() + " of " + theirs
                 + (isOtherLineage ? " descends from another first ring than" : " has no member in common with")
                 + " this node's ring " + mine.version() + " of " + ours
                 + ": it belongs to another cluster of the same name and key,"
@@ -130,12 +130,12 @@ public final class RingGossip {
     public static SortedMap<NodeId, String> bridges(
             Collection<NodeId> members,
             NodeId self,
-            SortedMap<NodeId, MemberDescriptor> records,
+            SortedMap<NodeId, MemberDescriptor> descriptors,
             SortedMap<NodeId, String> before) {
         SortedMap<NodeId, String> bridges = new TreeMap<>();
         for (NodeId member : members) {
-            MemberDescriptor record = records.get(member);
-            String bridge = record == null ? before.get(member) : record.bridge();
+            MemberDescriptor descriptor = descriptors.get(member);
+            String bridge = descriptor == null ? before.get(member) : descriptor.bridge();
             if (bridge != null && !bridge.isEmpty() && !member.equals(self)) {
                 bridges.put(member, bridge);
             }

@@ -40,15 +40,15 @@ public final class WipedFirstNode {
     }
 
     /** Must be called with all known members before this node answers the next message. */
-    public void membersChanged(SortedMap<NodeId, MemberDescriptor> records) {
+    public void membersChanged(SortedMap<NodeId, MemberDescriptor> descriptors) {
         if (!isAlone) {
             return;
         }
-        for (MemberDescriptor record : records.values()) {
-            if (!record.id().equals(self)) {
+        for (MemberDescriptor descriptor : descriptors.values()) {
+            if (!descriptor.id().equals(self)) {
                 isAlone = false;
-                if (record.progress().settled() > 0) {
-                    earlierMembers.add(record.id());
+                if (descriptor.progress().settled() > 0) {
+                    earlierMembers.add(descriptor.id());
                 }
             }
         }
@@ -59,12 +59,12 @@ public final class WipedFirstNode {
      * if a member is further than any can be before all are PREPARED; or if one of the joining nodes knew the ring
      * before this node published it.
      */
-    public boolean tookPartIn(Proposal inProgress, SortedMap<NodeId, MemberDescriptor> records) {
+    public boolean tookPartIn(Proposal inProgress, SortedMap<NodeId, MemberDescriptor> descriptors) {
         return !inProgress.isWithdrawal()
                 && !inProgress.excluded().contains(self)
                 && (inProgress.proposer().equals(self)
                         || includesEarlierMember(inProgress)
-                        || records.values().stream().anyMatch(record -> isAhead(record, inProgress)));
+                        || descriptors.values().stream().anyMatch(descriptor -> isAhead(descriptor, inProgress)));
     }
 
     /**
@@ -95,10 +95,10 @@ public final class WipedFirstNode {
      * Whether another member has received partitions for this change. Copying begins only when all members are
      * PREPARED, so this node must have been.
      */
-    private boolean isAhead(MemberDescriptor record, Proposal inProgress) {
-        TransitionProgress progress = record.progress();
+    private boolean isAhead(MemberDescriptor descriptor, Proposal inProgress) {
+        TransitionProgress progress = descriptor.progress();
         Proposal.Id theirs = progress.proposal();
-        return !record.id().equals(self)
+        return !descriptor.id().equals(self)
                 && progress.settled() == inProgress.base()
                 && theirs != null
                 && theirs.isSameChange(inProgress.id())

@@ -9,7 +9,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
@@ -232,11 +232,11 @@ public final class Coordinator {
      */
     public void renew(long client, Renewal renewal, EventContext event) {
         PutRequest request = PutRequest.of(new ReplyTarget.Client(client), renewal, event);
-        Optional<Objection> objection = event.cluster().view().objectionTo("renewing an expiry", Formats.RENEWALS);
+        Optional<Rejection> rejection = event.cluster().view().rejectionOf("renewing an expiry", Formats.RENEWALS);
         if (event.cluster().policy(renewal.key()) == ConflictPolicy.STRONG) {
             request.answer(
                     new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket has just become strong: try again"), event);
-        } else if (objection.isEmpty() || !renewal.movesExpiry()) {
+        } else if (rejection.isEmpty() || !renewal.movesExpiry()) {
             PutOutcome.Failed refusal = Admission.refusal(request, event.cluster());
             if (refusal == null) {
                 refusal = PutOperation.start(request, event, context);
@@ -246,16 +246,16 @@ public final class Coordinator {
             }
         } else {
             request.answer(
-                    new PutOutcome.Failed(Failure.UNAVAILABLE, objection.get().reason()), event);
+                    new PutOutcome.Failed(Failure.UNAVAILABLE, rejection.get().reason()), event);
         }
     }
 
     /**
      * Whether the request is a duplicate of a forwarded put that came before: see {@link
-     * ForwardedPutFilter#isCopy}.
+     * ForwardedPutFilter#isDuplicate}.
      */
     public boolean isDuplicate(NodeId from, Message.KeyRequest request) {
-        return request instanceof Message.CoordinatePut put && forwardedPuts.isCopy(from, put);
+        return request instanceof Message.CoordinatePut put && forwardedPuts.isDuplicate(from, put);
     }
 
     /**

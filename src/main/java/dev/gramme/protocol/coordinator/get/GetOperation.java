@@ -165,11 +165,11 @@ public final class GetOperation extends Operation {
     private void armHedge(EventContext event) {
         if (replicas.isAnyLeft() && !attempts.tracker().isEnough()) {
             long nearNanos = context.hedging()
-                    .patienceNanos(RequestKind.READ, context.limits().hedgeCapMillis());
+                    .hedgeDelayNanos(RequestKind.READ, context.limits().hedgeCapMillis());
             boolean isFallback = replicas.isNextFallback(event);
             schedule.armHedge(
                     event.nanos(),
-                    attempts.patienceNanos(nearNanos, event.cluster().sites()),
+                    attempts.hedgeDelayNanos(nearNanos, event.cluster().sites()),
                     isFallback);
         } else {
             schedule.disarmHedge();
@@ -338,7 +338,7 @@ public final class GetOperation extends Operation {
                 }
             } else if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
                 answerOrAwaitOwners(event);
-            } else if (tracker.verdict() == GetTracker.Verdict.UNAVAILABLE) {
+            } else if (tracker.decision() == GetTracker.Decision.UNAVAILABLE) {
                 answerFailed(
                         Failure.UNAVAILABLE, " replicas answered" + Admission.whyNoMore(tracker.incomplete()), event);
             }

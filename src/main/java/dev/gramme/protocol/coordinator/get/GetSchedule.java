@@ -57,11 +57,11 @@ final class GetSchedule {
     /**
      * Sets when the next replica is asked.
      *
-     * @param patienceNanos how long those that were asked may take
+     * @param hedgeDelayNanos how long those that were asked may take
      * @param isFallback whether the next one is no owner, or is suspected
      */
-    void armHedge(long nowNanos, long patienceNanos, boolean isFallback) {
-        hedgeNanos = nowNanos + patienceNanos;
+    void armHedge(long nowNanos, long hedgeDelayNanos, boolean isFallback) {
+        hedgeNanos = nowNanos + hedgeDelayNanos;
         if (isFallback) {
             hedgeNanos = Math.max(hedgeNanos, fallbackNanos);
         }

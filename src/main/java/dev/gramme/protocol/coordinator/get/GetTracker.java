@@ -5,7 +5,7 @@ import dev.gramme.model.version.VersionSet;
 
 /**
  * The read quorum of one get, after Riak's {@code riak_kv_get_core}: counts the replies and merges their states. It is
- * immutable. Each reply yields the next tracker, and {@link #verdict} tells whether the get is decided.
+ * immutable. Each reply yields the next tracker, and {@link #decision} tells whether the get is decided.
  *
  * @param needed R
  * @param asked how many replicas were asked, with this node itself
@@ -16,7 +16,7 @@ import dev.gramme.model.version.VersionSet;
  * @param merged all these states, merged
  */
 public record GetTracker(int needed, int asked, int replies, int refusals, int incomplete, VersionSet merged) {
-    public enum Verdict {
+    public enum Decision {
         UNDECIDED,
         READ,
         /** Every replica that was asked has answered, and too few answers count. */
@@ -61,10 +61,10 @@ public record GetTracker(int needed, int asked, int replies, int refusals, int i
         return asked - replies - refusals - incomplete;
     }
 
-    public Verdict verdict() {
+    public Decision decision() {
         if (isEnough()) {
-            return Verdict.READ;
+            return Decision.READ;
         }
-        return waiting() > 0 ? Verdict.UNDECIDED : Verdict.UNAVAILABLE;
+        return waiting() > 0 ? Decision.UNDECIDED : Decision.UNAVAILABLE;
     }
 }

@@ -252,15 +252,15 @@ final class ReadAttempts {
     }
 
     /** How long to wait for the silent replicas before another one is asked. */
-    long patienceNanos(long nearNanos, Sites sites) {
-        long patience = 0;
+    long hedgeDelayNanos(long nearNanos, Sites sites) {
+        long hedgeDelay = 0;
         for (ReadAttempt attempt : all) {
             if (attempt.isWaiting()) {
                 long farNanos = sites.extraMillis(attempt.node) * EventContext.NANOS_PER_MILLI;
-                patience = Math.max(patience, nearNanos + farNanos);
+                hedgeDelay = Math.max(hedgeDelay, nearNanos + farNanos);
             }
         }
-        return patience;
+        return hedgeDelay;
     }
 
     /** Returns the latest attempt without an answer; null if there is none. */

@@ -6,7 +6,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
@@ -41,7 +41,7 @@ public final class DotsOperation extends Operation {
     private final SortedSet<NodeId> waiting = new TreeSet<>();
     private CausalContext last = CausalContext.EMPTY;
     private int attempts;
-    private long patienceEndsNanos;
+    private long timeoutAtNanos;
     private boolean answered;
 
     private DotsOperation(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
@@ -55,9 +55,9 @@ public final class DotsOperation extends Operation {
     public static void start(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
         GetOutcome.Failed refusal =
                 Admission.refusal(/* needed= */ 1, Quorum.SLOPPY, /* partition= */ 0, event, context);
-        Optional<Objection> objection = event.cluster().view().objectionTo("a background delete", Formats.LAST_DOTS);
-        if (refusal == null && objection.isPresent()) {
-            refusal = new GetOutcome.Failed(Failure.UNAVAILABLE, objection.get().reason());
+        Optional<Rejection> rejection = event.cluster().view().rejectionOf("a background delete", Formats.LAST_DOTS);
+        if (refusal == null && rejection.isPresent()) {
+            refusal = new GetOutcome.Failed(Failure.UNAVAILABLE, rejection.get().reason());
         }
         if (refusal != null) {
             event.out().listDone(client, new ListOutcome.Failed(refusal.failure(), refusal.detail()));
@@ -90,7 +90,7 @@ public final class DotsOperation extends Operation {
 
     private void ask(EventContext event) {
         attempts++;
-        patienceEndsNanos = event.nanosIn(context.limits().replicaTimeoutMillis()
+        timeoutAtNanos = event.nanosIn(context.limits().replicaTimeoutMillis()
                 + event.cluster().sites().roundTripMillis());
         waiting.forEach(member -> event.out().send(member, request()));
         answerIfComplete(event);
@@ -125,7 +125,7 @@ public final class DotsOperation extends Operation {
 
     @Override
     public void wake(EventContext event) {
-        if (event.nanos() < patienceEndsNanos) {
+        if (event.nanos() < timeoutAtNanos) {
             return;
         }
         if (attempts == ATTEMPTS) {
@@ -138,7 +138,7 @@ public final class DotsOperation extends Operation {
 
     @Override
     public long wakeNanos() {
-        return patienceEndsNanos;
+        return timeoutAtNanos;
     }
 
     @Override

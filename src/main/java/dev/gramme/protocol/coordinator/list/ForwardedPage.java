@@ -50,12 +50,12 @@ final class ForwardedPage extends Operation {
 
     void start(EventContext event) {
         context.operations().add(this);
-        renewPatience(event);
+        renewTimeout(event);
         askNextIfNoneIsAwaited(event);
         context.operations().stepped(this);
     }
 
-    private void renewPatience(EventContext event) {
+    private void renewTimeout(EventContext event) {
         int roundTripMillis = event.cluster().sites().roundTripMillis();
         giveUpNanos = Math.min(
                 event.nanosIn(context.limits().replicaTimeoutMillis() + 2 * roundTripMillis),
@@ -110,7 +110,7 @@ final class ForwardedPage extends Operation {
     @Override
     public void progressed(NodeId node, EventContext event) {
         hedge.cancel();
-        renewPatience(event);
+        renewTimeout(event);
     }
 
     @Override

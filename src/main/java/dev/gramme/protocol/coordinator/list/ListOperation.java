@@ -76,7 +76,7 @@ final class ListOperation extends Operation {
     private boolean isCallingOwnReplica;
 
     /** How long to wait for silent owners before asking again. It doubles each time. */
-    private long patienceNanos;
+    private long hedgeDelayNanos;
 
     private long askAgainNanos;
 
@@ -103,10 +103,10 @@ final class ListOperation extends Operation {
         this.strictRing = strict ? event.cluster().view().ring().version() : 0;
         this.candidates = plan.candidates();
         this.deadlineNanos = deadlineNanos;
-        this.patienceNanos = (context.limits().replicaTimeoutMillis()
+        this.hedgeDelayNanos = (context.limits().replicaTimeoutMillis()
                         + event.cluster().sites().roundTripMillis())
                 * EventContext.NANOS_PER_MILLI;
-        this.askAgainNanos = event.nanos() + patienceNanos;
+        this.askAgainNanos = event.nanos() + hedgeDelayNanos;
     }
 
     void start(EventContext event) {
@@ -225,7 +225,7 @@ final class ListOperation extends Operation {
     @Override
     public void progressed(NodeId node, EventContext event) {
         hedge.cancel();
-        askAgainNanos = event.nanos() + patienceNanos;
+        askAgainNanos = event.nanos() + hedgeDelayNanos;
     }
 
     @Override
@@ -389,8 +389,8 @@ final class ListOperation extends Operation {
             mergeFewerPagesOrFail(event);
             return;
         }
-        patienceNanos *= 2;
-        askAgainNanos = event.nanos() + patienceNanos;
+        hedgeDelayNanos *= 2;
+        askAgainNanos = event.nanos() + hedgeDelayNanos;
         List.copyOf(waiting).forEach(node -> ask(node, event));
         if (!isOnlySilentLeft) {
             ask(candidates.get(next++), event);

@@ -7,7 +7,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.Admission;
@@ -70,8 +70,8 @@ sealed interface ListPlan {
             return new Admitted(command, needed, candidates);
         }
         if (candidates.size() < owners.size()) {
-            Optional<Objection> objection = cluster.view().objectionTo("a listing", format);
-            return new Refused(new GetOutcome.Failed(Failure.UNAVAILABLE, Objection.toText(objection)));
+            Optional<Rejection> rejection = cluster.view().rejectionOf("a listing", format);
+            return new Refused(new GetOutcome.Failed(Failure.UNAVAILABLE, Rejection.toText(rejection)));
         }
         return new Refused(Admission.tooFewReplicas(needed, quorum, candidates.size(), event));
     }

@@ -32,7 +32,7 @@ final class PageHedge {
     void asked(NodeId owner, EventContext event) {
         askedNanos.putIfAbsent(owner, event.nanos());
         dueNanos = event.nanosIn(event.cluster().sites().extraMillis(owner))
-                + context.hedging().patienceNanos(kind, context.limits().replicaTimeoutMillis());
+                + context.hedging().hedgeDelayNanos(kind, context.limits().replicaTimeoutMillis());
     }
 
     void answered(NodeId owner, Set<NodeId> silent, EventContext event) {

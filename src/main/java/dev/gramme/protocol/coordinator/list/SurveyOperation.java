@@ -245,7 +245,7 @@ public final class SurveyOperation extends Operation {
     private long dueNanos(Request request, EventContext event) {
         return request.sentNanos
                 + event.cluster().sites().extraMillis(request.node) * EventContext.NANOS_PER_MILLI
-                + context.hedging().patienceNanos(kind, context.limits().replicaTimeoutMillis());
+                + context.hedging().hedgeDelayNanos(kind, context.limits().replicaTimeoutMillis());
     }
 
     private void answer(EventContext event) {

@@ -46,8 +46,8 @@ final class ForwardAttempt {
 
     /** Makes this copy an offer, and returns the time of day at which that ends. */
     long offer(EventContext event) {
-        long patienceNanos = context.hedging().patienceNanos(kind, timeoutMillis(event));
-        offerMillis = Math.max(1, patienceNanos / EventContext.NANOS_PER_MILLI) + crossSiteMillis;
+        long hedgeDelayNanos = context.hedging().hedgeDelayNanos(kind, timeoutMillis(event));
+        offerMillis = Math.max(1, hedgeDelayNanos / EventContext.NANOS_PER_MILLI) + crossSiteMillis;
         return event.now().wallMillis() + offerMillis;
     }
 

@@ -136,9 +136,9 @@ final class ForwardCandidates {
     }
 
     /** Returns the put for the next coordinator, which says whether an earlier one may have written it. */
-    CommandRequest nextCopy(EventContext event) {
+    CommandRequest nextDuplicate(EventContext event) {
         return (mayHaveActed || !silent.isEmpty()) && isRemembered(event)
-                ? request.with(as(RequestOptions.Copy.FURTHER))
+                ? request.with(as(RequestOptions.Duplicate.FURTHER))
                 : request;
     }
 
@@ -153,7 +153,7 @@ final class ForwardCandidates {
             event.out()
                     .send(
                             winner.node,
-                            new Message.CoordinatePut(id, as(RequestOptions.Copy.REMINDER), put.fence, bootId));
+                            new Message.CoordinatePut(id, as(RequestOptions.Duplicate.REMINDER), put.fence, bootId));
         }
     }
 
@@ -161,8 +161,8 @@ final class ForwardCandidates {
         return !request.isStrong() && event.cluster().remembersResentWrites(request.key());
     }
 
-    private KeyCommand as(RequestOptions.Copy copy) {
-        return request.command().withOptions(request.options().withCopy(copy));
+    private KeyCommand as(RequestOptions.Duplicate duplicate) {
+        return request.command().withOptions(request.options().withDuplicate(duplicate));
     }
 
     ForwardAttempt send(NodeId candidate, EventContext event) {
@@ -177,14 +177,14 @@ final class ForwardCandidates {
                 && context.latency().addProposedBytes(candidate, rules.proposedBytes()) > Offers.MAX_HEDGED_BYTES;
         boolean isOffer = isHedgeable && !isInBurst && !isRepeated && view.understands(candidate, Formats.OFFERS);
         long offerEndMillis = isOffer ? attempt.offer(event) : 0;
-        KeyCommand copy = outlinedFor(candidate, nextCopy(event).command(), view);
+        KeyCommand duplicate = outlinedFor(candidate, nextDuplicate(event).command(), view);
         hasSent = true;
         tried.add(candidate);
         silent.add(attempt);
         context.latency().sent(candidate, attempt.kind, event.nanos());
 
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
-        KeyCommand rest = copy.withOptions(copy.options().withTimeoutMillis((int) leftMillis));
+        KeyCommand rest = duplicate.withOptions(duplicate.options().withTimeoutMillis((int) leftMillis));
 
         // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
         // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.

@@ -179,7 +179,7 @@ public final class ForwardedCommand extends Operation {
 
     /** Coordinates the put at this node. Returns null if it has begun; else why nothing was written. */
     private PutOutcome.@Nullable Failed startHere(EventContext event) {
-        if (!(candidates.nextCopy(event).asPlainPut() instanceof PutRequest copy)) {
+        if (!(candidates.nextDuplicate(event).asPlainPut() instanceof PutRequest duplicate)) {
             // The flag tells the proposer that another owner may have applied the write already.
             return context.proposer()
                     .propose(request, !candidates.silent().isEmpty() || indeterminate != null, event, context);
@@ -188,8 +188,8 @@ public final class ForwardedCommand extends Operation {
         // The table of operations could fill up between two records of a batch, and refuse only some. They were all
         // admitted when they arrived, so skip that check.
         return request.key().isRecord()
-                ? context.operations().admitted(() -> PutOperation.start(copy, event, context))
-                : PutOperation.start(copy, event, context);
+                ? context.operations().admitted(() -> PutOperation.start(duplicate, event, context))
+                : PutOperation.start(duplicate, event, context);
     }
 
     private void forward(NodeId candidate, EventContext event) {
@@ -206,7 +206,7 @@ public final class ForwardedCommand extends Operation {
                 .filter(node -> candidates.mayTry(node, event) && candidates.isHealthyOwner(node, event))
                 .findFirst()
                 .orElse(null);
-        hedgeNanos = event.nanos() + Hedging.MIN_PATIENCE_NANOS;
+        hedgeNanos = event.nanos() + Hedging.MIN_HEDGE_DELAY_NANOS;
         if (second != null
                 && first.isNeglected(event)
                 && context.hedging().mayHedge(first.node, first.sentNanos, event.nanos())) {
@@ -301,9 +301,9 @@ public final class ForwardedCommand extends Operation {
 
     /** Returns when the client may learn the outcome: once no other copy of a hedged write can still be taken. */
     private long releaseNanos() {
-        boolean isCopyLeft =
+        boolean isDuplicateLeft =
                 isHedged && !request.isRead() && !candidates.silent().isEmpty();
-        return isCopyLeft
+        return isDuplicateLeft
                 ? Math.min(candidates.silent().getLast().openUntilNanos(), request.deadlineNanos())
                 : Long.MIN_VALUE;
     }

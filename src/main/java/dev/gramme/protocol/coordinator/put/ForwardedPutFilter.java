@@ -40,7 +40,7 @@ public final class ForwardedPutFilter {
      * Whether this node received the message before. Ask this once for each message, before anything answers it: even a
      * put that was refused must not be carried out when its copy arrives.
      */
-    public boolean isCopy(NodeId from, Message.CoordinatePut message) {
+    public boolean isDuplicate(NodeId from, Message.CoordinatePut message) {
         Request request = new Request(from, message.id());
         if (!known.add(request)) {
             return true;
@@ -56,14 +56,14 @@ public final class ForwardedPutFilter {
      * Refuses a put that is meant for an earlier run of this node, or is older than a purge. Returns whether it did.
      */
     public boolean turnsAway(NodeId from, Message.CoordinatePut message, EventContext event) {
-        return refusesPreviousRun(from, message, event) || refusesOutdated(from, message, event);
+        return refusesPreviousBoot(from, message, event) || refusesOutdated(from, message, event);
     }
 
     /**
      * A run lasts from the start of a process to its end; id 0 means that the sender names none. The earlier run may
      * have written the put or refused it. This run can't know, so it answers that the outcome is indeterminate.
      */
-    private boolean refusesPreviousRun(NodeId from, Message.CoordinatePut message, EventContext event) {
+    private boolean refusesPreviousBoot(NodeId from, Message.CoordinatePut message, EventContext event) {
         if (message.bootId() == 0 || message.bootId() == event.cluster().view().bootId(self)) {
             return false;
         }

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>This node creates the new version, and writes it to its own replica.
  *   <li>{@link VersionSender} sends the key's new state to the other nodes. Each request is a {@link WriteAttempt}.
  *   <li>Each reply, timeout or change of the view updates some attempts. The plan then says which further nodes to ask,
- *       and {@link PutVerdict} whether the client can have its answer.
+ *       and {@link PutDecision} whether the client can have its answer.
  * </ol>
  *
  * <p>The operation outlives its answer: it ends at the deadline, or as soon as each owner has the version or some node
@@ -68,7 +68,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
     private final CoordinatorContext context;
     private final NodeId self;
     private final VersionSender sender;
-    private final PutVerdict verdict;
+    private final PutDecision decision;
 
     /** How this node's write of the new version has ended; null until then. */
     private @Nullable ReplicaStatus ownStatus;
@@ -94,7 +94,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
         long strictRing =
                 request.isStrict() ? event.cluster().view().topology().latest().version() : 0;
         this.sender = new VersionSender(this, request.key(), version, strictRing, context);
-        this.verdict = new PutVerdict(plan, version, self);
+        this.decision = new PutDecision(plan, version, self);
     }
 
     /**
@@ -108,12 +108,12 @@ public final class PutOperation extends Operation implements WriteWaiter {
         ClusterView view = event.cluster().view();
         BucketProperties bucket = event.cluster().bucket(request.key().bucket());
         // Some puts that need only one owner must still reach a second disk. This says where that copy may go.
-        SecondCopy secondCopy = SecondCopy.of(request.quorum(), bucket);
+        SecondReplica secondReplica = SecondReplica.of(request.quorum(), bucket);
         WritePlan plan = new WritePlan(
                 request.partition(),
                 ring -> QuorumRules.ofPut(request.write().options(), bucket, ring),
                 request.quorum(),
-                secondCopy,
+                secondReplica,
                 self,
                 request.routing(view),
                 context.latency());
@@ -335,12 +335,12 @@ public final class PutOperation extends Operation implements WriteWaiter {
         }
         if (!isAnswered) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
-            answer(verdict.indeterminate(), event);
+            answer(decision.indeterminate(), event);
         }
     }
 
     private void answerIfDecided(EventContext event) {
-        PutOutcome outcome = isAnswered ? null : verdict.outcome(event.cluster().view());
+        PutOutcome outcome = isAnswered ? null : decision.outcome(event.cluster().view());
         if (outcome != null) {
             answer(outcome, event);
         }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each owner that is up gets the version.
  *   <li>Each {@linkplain Places open place} goes to the next node in its owner's site that is up and can take it.
  *   <li>If fewer than W places are held even then, the nodes of all sites may take them, and then the suspects.
- *   <li>If one place is enough but the put must reach two disks ({@link SecondCopy}), another node keeps a hint.
+ *   <li>If one place is enough but the put must reach two disks ({@link SecondReplica}), another node keeps a hint.
  *   <li>The coordinator keeps a hint for each owner that would not get the version otherwise.
  * </ol>
  *
@@ -46,7 +46,7 @@ public final class WritePlan {
     private final int partition;
     private final ToIntFunction<Ring> w;
     private final Quorum quorum;
-    private final SecondCopy secondCopy;
+    private final SecondReplica secondReplica;
     private final Sites sites;
     private final NodeId self;
     private final PeerLatency latency;
@@ -69,14 +69,14 @@ public final class WritePlan {
             int partition,
             ToIntFunction<Ring> w,
             Quorum quorum,
-            SecondCopy secondCopy,
+            SecondReplica secondReplica,
             NodeId self,
             ClusterView view,
             PeerLatency latency) {
         this.partition = partition;
         this.w = w;
         this.quorum = quorum;
-        this.secondCopy = secondCopy;
+        this.secondReplica = secondReplica;
         this.sites = view.sites();
         this.self = self;
         this.latency = latency;
@@ -132,13 +132,13 @@ public final class WritePlan {
             // Unlike isWritable, mayStore includes the suspects.
             choose(view::mayStore, view, /* acrossSites= */ true);
         }
-        if (lacksSecondCopy()) {
-            chooseSecondCopy(view::isWritable, view);
-            if (attempts.stream().noneMatch(attempt -> mayHaveSecondCopy(attempt.node))) {
+        if (lacksSecondReplica()) {
+            chooseSecondReplica(view::isWritable, view);
+            if (attempts.stream().noneMatch(attempt -> mayHaveSecondReplica(attempt.node))) {
                 // No node that is up can take the second copy. A suspect may well be healthy, as after a network
                 // partition has healed, so ask one rather than settle for a single copy. Ask only one, because each may
                 // cost a timeout.
-                chooseSecondCopy(view::mayStore, view);
+                chooseSecondReplica(view::mayStore, view);
             }
         }
         for (NodeId owner : owners) {
@@ -194,10 +194,10 @@ public final class WritePlan {
     }
 
     /** Asks the nearest node that can take the second copy, unless one that is as near is expected to have it. */
-    private void chooseSecondCopy(Predicate<NodeId> mayBeAsked, ClusterView view) {
+    private void chooseSecondReplica(Predicate<NodeId> mayBeAsked, ClusterView view) {
         for (NodeId node : sites.nearFirst(view.walk(partition))) {
-            if (!secondCopy.mayBeAt(node, sites)
-                    || isCopyExpected(other -> sites.isNear(other) || !sites.isNear(node))) {
+            if (!secondReplica.mayBeAt(node, sites)
+                    || isReplicaExpected(other -> sites.isNear(other) || !sites.isNear(node))) {
                 return;
             }
             if (!node.equals(self) && firstAt(node) == null && isUsable(node, mayBeAsked)) {
@@ -215,7 +215,7 @@ public final class WritePlan {
     }
 
     /** Whether one of these nodes, other than the coordinator, has the version or is expected to store it. */
-    private boolean isCopyExpected(Predicate<NodeId> among) {
+    private boolean isReplicaExpected(Predicate<NodeId> among) {
         return attempts.stream()
                 .anyMatch(attempt -> attempt.isReliedOn()
                         && attempt.state != WriteAttempt.State.FORMER_OWNER
@@ -224,11 +224,11 @@ public final class WritePlan {
     }
 
     /** Whether the put needs only one place and must reach a second disk, but fewer than two nodes have stored it. */
-    private boolean lacksSecondCopy() {
-        return secondCopy != SecondCopy.NOWHERE && needed() == 1 && owners.size() > 1 && nodesWithCopy() < 2;
+    private boolean lacksSecondReplica() {
+        return secondReplica != SecondReplica.NOWHERE && needed() == 1 && owners.size() > 1 && nodesWithReplica() < 2;
     }
 
-    private long nodesWithCopy() {
+    private long nodesWithReplica() {
         return attempts.stream()
                 .filter(attempt -> attempt.state == WriteAttempt.State.STORED)
                 .map(attempt -> attempt.node)
@@ -237,24 +237,24 @@ public final class WritePlan {
     }
 
     /** Whether the put must not be acknowledged yet, because it is on one disk while another can be reached. */
-    boolean awaitsSecondCopy(ClusterView view) {
-        if (!lacksSecondCopy()) {
+    boolean awaitsSecondReplica(ClusterView view) {
+        if (!lacksSecondReplica()) {
             return false;
         }
-        return isCopyExpected(this::mayHaveSecondCopy)
+        return isReplicaExpected(this::mayHaveSecondReplica)
                 || view.walk(partition).stream()
-                        .filter(this::mayHaveSecondCopy)
+                        .filter(this::mayHaveSecondReplica)
                         .anyMatch(node ->
                                 view.isWritable(node) && !view.suspects().contains(node));
     }
 
-    private boolean mayHaveSecondCopy(NodeId node) {
-        return !node.equals(self) && secondCopy.mayBeAt(node, sites);
+    private boolean mayHaveSecondReplica(NodeId node) {
+        return !node.equals(self) && secondReplica.mayBeAt(node, sites);
     }
 
     /** Whether an attempt at {@code node} gets its full time. A suspicion alone must not cost a put its second copy. */
     boolean isWorthWaitingFor(NodeId node, ClusterView view) {
-        return lacksSecondCopy() ? view.mayAnswer(node) : view.isReadable(node);
+        return lacksSecondReplica() ? view.mayAnswer(node) : view.isReadable(node);
     }
 
     private boolean isUsable(NodeId node, Predicate<NodeId> mayBeAsked) {
@@ -357,7 +357,7 @@ public final class WritePlan {
      * has a place, or if the second copy is all that is missing.
      */
     boolean mayCount(NodeId node) {
-        return quorum != Quorum.LOCAL || sites.isNear(node) || hasPlace(node) || (isWritten() && lacksSecondCopy());
+        return quorum != Quorum.LOCAL || sites.isNear(node) || hasPlace(node) || (isWritten() && lacksSecondReplica());
     }
 
     private boolean hasPlace(NodeId node) {
@@ -398,16 +398,16 @@ public final class WritePlan {
     }
 
     /** How many nodes have a copy that fills a place. */
-    int copies() {
-        int copies = 0;
+    int replicas() {
+        int replicas = 0;
         for (WriteAttempt attempt : attempts) {
             // A node with a place in each set counts once.
             WriteAttempt first = placeSets.getFirst().holderAt(attempt.node);
             WriteAttempt counted = first != null && first.state == WriteAttempt.State.STORED
                     ? first
                     : placeSets.getLast().holderAt(attempt.node);
-            copies += attempt == counted && attempt.state == WriteAttempt.State.STORED ? 1 : 0;
+            replicas += attempt == counted && attempt.state == WriteAttempt.State.STORED ? 1 : 0;
         }
-        return copies;
+        return replicas;
     }
 }

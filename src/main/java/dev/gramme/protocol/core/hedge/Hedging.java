@@ -8,11 +8,11 @@ import java.util.Map;
 /** Decides for the requests of one data loop when they ask a further node, and which nodes they ask last. */
 public final class Hedging {
     /** Healthy nodes pause for nearly this long, so a shorter wait is no sign of sickness. Only reads hedge sooner. */
-    public static final int MIN_PATIENCE_MILLIS = 15;
+    public static final int MIN_HEDGE_DELAY_MILLIS = 15;
 
-    public static final long MIN_PATIENCE_NANOS = MIN_PATIENCE_MILLIS * EventContext.NANOS_PER_MILLI;
+    public static final long MIN_HEDGE_DELAY_NANOS = MIN_HEDGE_DELAY_MILLIS * EventContext.NANOS_PER_MILLI;
 
-    private static final long MIN_READ_PATIENCE_NANOS = 2 * EventContext.NANOS_PER_MILLI;
+    private static final long MIN_READ_HEDGE_DELAY_NANOS = 2 * EventContext.NANOS_PER_MILLI;
 
     private final Map<RequestKind, UsualLatency> usual = new EnumMap<>(RequestKind.class);
     private final SlowNodes slowNodes = new SlowNodes();
@@ -37,16 +37,16 @@ public final class Hedging {
     /**
      * Returns how long to wait for a node of this site before a hedge. Without any sample, that is {@code maxMillis}.
      */
-    public long patienceNanos(RequestKind kind, long maxMillis) {
+    public long hedgeDelayNanos(RequestKind kind, long maxMillis) {
         long maxNanos = maxMillis * EventContext.NANOS_PER_MILLI;
-        long nanos = usual(kind).patienceNanos();
-        long minNanos = kind == RequestKind.READ ? MIN_READ_PATIENCE_NANOS : MIN_PATIENCE_NANOS;
+        long nanos = usual(kind).hedgeDelayNanos();
+        long minNanos = kind == RequestKind.READ ? MIN_READ_HEDGE_DELAY_NANOS : MIN_HEDGE_DELAY_NANOS;
         return nanos == 0 ? maxNanos : Math.min(maxNanos, Math.max(minNanos, nanos));
     }
 
     /** Whether an overdue request may also go to another owner. That is free if it waits for a known slow node. */
     public boolean mayHedge(NodeId silent, long sentNanos, long nowNanos) {
-        return isSlow(silent, nowNanos) || budget.take(nowNanos - sentNanos < MIN_PATIENCE_NANOS);
+        return isSlow(silent, nowNanos) || budget.take(nowNanos - sentNanos < MIN_HEDGE_DELAY_NANOS);
     }
 
     /** Notes that another node has answered a request on which {@code silent} is overdue. */

@@ -8,7 +8,7 @@ import dev.gramme.protocol.core.EventContext;
  */
 public final class UsualLatency {
     /** A healthy node seldom takes longer than this multiple of the mean. */
-    public static final int PATIENCE_FACTOR = 6;
+    public static final int HEDGE_DELAY_FACTOR = 6;
 
     /** The mean covers about this time, within the two limits on the weight of a sample. */
     private static final double WINDOW_NANOS = 500e6;
@@ -21,33 +21,33 @@ public final class UsualLatency {
     private static final long QUIET_NANOS = 1_000 * EventContext.NANOS_PER_MILLI;
 
     private double meanLogarithm;
-    private long patienceNanos;
+    private long hedgeDelayNanos;
     private long measuredNanos;
 
     public void measured(long waitedNanos, long nowNanos) {
         // A fast answer after a quiet second shows that the load has ended. The old mean would delay hedges for a while
         // yet, so this sample replaces it.
         boolean hasRecovered = isQuiet(nowNanos) && waitedNanos < meanNanos();
-        double weight = patienceNanos == 0 || hasRecovered
+        double weight = hedgeDelayNanos == 0 || hasRecovered
                 ? 1
                 : Math.clamp((nowNanos - measuredNanos) / WINDOW_NANOS, MIN_WEIGHT, MAX_WEIGHT);
         meanLogarithm += weight * (StrictMath.log((double) Math.max(MIN_SAMPLE_NANOS, waitedNanos)) - meanLogarithm);
-        patienceNanos = Math.round(PATIENCE_FACTOR * StrictMath.exp(meanLogarithm));
+        hedgeDelayNanos = Math.round(HEDGE_DELAY_FACTOR * StrictMath.exp(meanLogarithm));
         measuredNanos = nowNanos;
     }
 
     /** Returns how long a healthy node may take; 0 before the first sample. */
-    long patienceNanos() {
-        return patienceNanos;
+    long hedgeDelayNanos() {
+        return hedgeDelayNanos;
     }
 
     /** Returns how long a healthy node may take, or 0 if the load under which that was measured has ended. */
     public long underLoadMillis(long nowNanos) {
-        return isQuiet(nowNanos) ? 0 : patienceNanos / EventContext.NANOS_PER_MILLI;
+        return isQuiet(nowNanos) ? 0 : hedgeDelayNanos / EventContext.NANOS_PER_MILLI;
     }
 
     public long meanNanos() {
-        return patienceNanos / PATIENCE_FACTOR;
+        return hedgeDelayNanos / HEDGE_DELAY_FACTOR;
     }
 
     private boolean isQuiet(long nowNanos) {

@@ -49,7 +49,7 @@ public final class PendingRequests {
         private final Group group;
         private final Requester requester;
         private final int sizeBytes;
-        private long patienceMillis;
+        private long waitMillis;
 
         /** The first timeout, at which the link drops the message if it has not begun to send it. */
         private long sendByNanos;
@@ -76,9 +76,9 @@ public final class PendingRequests {
 
             long baseMillis =
                     sizeBytes > MAX_SMALL_BYTES ? Math.max(timeoutMillis, LARGE_TIMEOUT_MILLIS) : timeoutMillis;
-            patienceMillis =
+            waitMillis =
                     RetryTimeout.millis(baseMillis + event.cluster().sites().extraMillis(node), group.bytesInFlight);
-            timeoutNanos = event.nanosIn(patienceMillis);
+            timeoutNanos = event.nanosIn(waitMillis);
             sendByNanos = timeoutNanos;
             if (inFlight++ == 0 || timeoutNanos - nextTimeoutNanos < 0) {
                 nextTimeoutNanos = timeoutNanos;
@@ -176,7 +176,7 @@ public final class PendingRequests {
             return;
         }
         if (reply instanceof Message.Progress) {
-            request.timeoutNanos = event.nanosIn(request.patienceMillis);
+            request.timeoutNanos = event.nanosIn(request.waitMillis);
             return;
         }
         if (!request.requester.expectsSeveralReplies()) {

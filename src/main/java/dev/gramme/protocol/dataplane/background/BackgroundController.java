@@ -59,7 +59,7 @@ public final class BackgroundController implements BackgroundAdmission {
     /** With this much unused time there is enough for all, so nobody waits for another one's next tick. */
     private static final long AMPLE_CREDIT_NANOS = MAX_CREDIT_NANOS / 2;
     /** The longest time that a loop or thread waits after a slice, however large that was. */
-    static final long MAX_DEBT_NANOS = 2 * SECOND_NANOS;
+    static final long MAX_DEFICIT_NANOS = 2 * SECOND_NANOS;
 
     /**
      * Work whose steps are larger than a slice. It delays other work by one slice only, and waits out the rest, its
@@ -235,7 +235,7 @@ public final class BackgroundController implements BackgroundAdmission {
 
     /** Returns when the next slice may begin, after one that was due at {@code dueNanos}. */
     static long delayed(long dueNanos, long costNanos, long nowNanos) {
-        return Math.min(nowNanos + MAX_DEBT_NANOS, Math.max(dueNanos, nowNanos - MAX_CREDIT_NANOS) + costNanos);
+        return Math.min(nowNanos + MAX_DEFICIT_NANOS, Math.max(dueNanos, nowNanos - MAX_CREDIT_NANOS) + costNanos);
     }
 
     /** The work of one kind in one loop or thread. */
@@ -250,7 +250,7 @@ public final class BackgroundController implements BackgroundAdmission {
         private long askedNanos;
         private long usedNanos;
         /** How long after {@link #usedNanos} this budget stays closed, because it has used more than its slices. */
-        private long debtNanos;
+        private long deficitNanos;
         /** The number of its last turn. */
         private long turn;
 
@@ -271,16 +271,16 @@ public final class BackgroundController implements BackgroundAdmission {
             // A slice needs three things: the shared rate allows one, this budget has waited out its own oversized
             // steps, and it is this budget's turn.
             boolean isFree = nowNanos - nextSliceNanos >= 0;
-            boolean isInDebt = debtNanos(nowNanos) > 0;
-            boolean isOpen = isFree && !isInDebt && hasTurn(nowNanos);
-            isWorkHeldBack |= !isFree || isInDebt;
+            boolean isInDeficit = deficitNanos(nowNanos) > 0;
+            boolean isOpen = isFree && !isInDeficit && hasTurn(nowNanos);
+            isWorkHeldBack |= !isFree || isInDeficit;
             if (isOpen) {
                 turn = ++turns;
             } else {
                 heldBack++;
             }
             askedNanos = nowNanos;
-            isHeldBack = !isOpen && !isInDebt;
+            isHeldBack = !isOpen && !isInDeficit;
             return isOpen;
         }
 
@@ -312,7 +312,7 @@ public final class BackgroundController implements BackgroundAdmission {
             long nanos = nanosFor(usedBytes - prepaid, nowNanos);
             long ofAllNanos = OF_FILES.contains(work) ? Math.min(nanos, SECOND_NANOS / SLICES_A_SECOND) : nanos;
             nextSliceNanos = delayed(nextSliceNanos, ofAllNanos, nowNanos);
-            debtNanos = Math.min(MAX_DEBT_NANOS, debtNanos(nowNanos) + nanos - ofAllNanos);
+            deficitNanos = Math.min(MAX_DEFICIT_NANOS, deficitNanos(nowNanos) + nanos - ofAllNanos);
             usedNanos = nowNanos;
         }
 
@@ -322,8 +322,8 @@ public final class BackgroundController implements BackgroundAdmission {
         }
 
         /** How long it still waits for what it used beyond slices. */
-        private long debtNanos(long nowNanos) {
-            return debtNanos == 0 ? 0 : Math.max(0, debtNanos - (nowNanos - usedNanos));
+        private long deficitNanos(long nowNanos) {
+            return deficitNanos == 0 ? 0 : Math.max(0, deficitNanos - (nowNanos - usedNanos));
         }
 
         BackgroundStatistics.Work statistics(long nowNanos) {

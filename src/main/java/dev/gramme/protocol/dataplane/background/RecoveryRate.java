@@ -52,7 +52,7 @@ final class RecoveryRate {
         // rate would fall below the minimum. So count from when it was due, up to a quarter second ago.
         long fromNanos = Math.max(beforeNanos, nowNanos - SECOND_NANOS / 4);
         nextByMinimumNanos.put(
-                work, Math.min(fromNanos + payloadNanos, nowNanos + BackgroundController.MAX_DEBT_NANOS));
+                work, Math.min(fromNanos + payloadNanos, nowNanos + BackgroundController.MAX_DEFICIT_NANOS));
         usedNanos = nowNanos;
     }
 

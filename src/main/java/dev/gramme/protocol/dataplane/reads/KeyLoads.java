@@ -68,12 +68,12 @@ public final class KeyLoads implements OwnDisk {
      * Decides whether the disk is stalled or hung. Reads are timed from the
      * first call that sees them.
      */
-    void checkForStall(long patienceNanos, long nowNanos) {
+    void checkForStall(long timeoutNanos, long nowNanos) {
         isStalled = false;
         isHung = false;
         for (Load load : inFlight.values()) {
             load.sinceNanos = Math.min(load.sinceNanos, nowNanos);
-            if (load.lane == ReadLane.SMALL && nowNanos - load.sinceNanos >= patienceNanos) {
+            if (load.lane == ReadLane.SMALL && nowNanos - load.sinceNanos >= timeoutNanos) {
                 isStalled = true;
                 isHung = nowNanos - load.sinceNanos >= HUNG_MILLIS * EventContext.NANOS_PER_MILLI;
                 return;
@@ -123,11 +123,11 @@ public final class KeyLoads implements OwnDisk {
     /**
      * Marks the reads in flight that a write makes stale. Must be called for each log record, at the end of its event.
      */
-    public void written(List<Mutation> record) {
+    public void written(List<Mutation> logEntry) {
         if (inFlight.isEmpty()) {
             return;
         }
-        for (Mutation mutation : record) {
+        for (Mutation mutation : logEntry) {
             if (mutation instanceof Mutation.SetState set) {
                 overtake(set.key());
             } else if (mutation instanceof Mutation.Purge purge) {

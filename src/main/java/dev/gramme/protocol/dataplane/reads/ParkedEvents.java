@@ -217,10 +217,10 @@ public final class ParkedEvents {
     }
 
     public void tick(EventContext context, PlaneEffects out) {
-        long patienceNanos =
-                Math.max(Hedging.MIN_PATIENCE_NANOS, hedging.patienceNanos(RequestKind.READ, KeyLoads.HUNG_MILLIS));
+        long timeoutNanos =
+                Math.max(Hedging.MIN_HEDGE_DELAY_NANOS, hedging.hedgeDelayNanos(RequestKind.READ, KeyLoads.HUNG_MILLIS));
         long farNanos = context.cluster().sites().roundTripMillis() * EventContext.NANOS_PER_MILLI;
-        loads.checkForStall(patienceNanos + farNanos, context.nanos());
+        loads.checkForStall(timeoutNanos + farNanos, context.nanos());
         for (Parked parked : byId.values()) {
             expireIfDue(parked, context);
             if (parked.event == null || bypassesDisk(parked.event, parked.firstKey, context.cluster())) {

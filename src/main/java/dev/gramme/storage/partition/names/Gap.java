@@ -1,7 +1,7 @@
 package dev.gramme.storage.partition.names;
 
 import dev.gramme.model.request.KeyRange;
-import dev.gramme.storage.run.Section;
+import dev.gramme.storage.sstable.Section;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

@@ -71,21 +71,21 @@ public final class Gaps {
     /**
      * Call this after readers can see a state that may have a value.
      *
-     * @param record its key, as {@link StateKeys} encodes it
+     * @param rowKey its key, as {@link StateKeys} encodes it
      */
-    public void written(byte[] record) {
+    public void written(byte[] rowKey) {
         if (isInUse) {
             synchronized (this) {
-                visits.forEach(visit -> visit.note(record));
-                splitAround(record);
+                visits.forEach(visit -> visit.note(rowKey));
+                splitAround(rowKey);
                 evict();
             }
         }
     }
 
-    private void splitAround(byte[] record) {
-        byte[] name = IndexKeys.ofRecord(record);
-        splitAround(StateKeys.hasSortKey(record) ? Gap.Scope.RECORDS : Gap.Scope.KEYS, name);
+    private void splitAround(byte[] rowKey) {
+        byte[] name = IndexKeys.ofRowKey(rowKey);
+        splitAround(StateKeys.hasSortKey(rowKey) ? Gap.Scope.RECORDS : Gap.Scope.KEYS, name);
         splitAround(Gap.Scope.KEYS_AND_RECORDS, name);
     }
 
@@ -144,9 +144,9 @@ public final class Gaps {
             this.losses = losses;
         }
 
-        private void note(byte[] record) {
+        private void note(byte[] rowKey) {
             if (writes.size() <= MAX_WRITES_DURING_VISIT) {
-                writes.add(record);
+                writes.add(rowKey);
             }
         }
 

@@ -9,9 +9,9 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.LargeStateException;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.file.IndexKeys;
-import dev.gramme.storage.run.Run;
-import dev.gramme.storage.run.Section;
-import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.sstable.Sstable;
+import dev.gramme.storage.sstable.Section;
+import dev.gramme.storage.sstable.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -65,19 +65,19 @@ public final class KeyPageScan {
         for (Section section : Gap.Scope.of(range).sections()) {
             sources.add(memtable.apply(section));
             if (file != null) {
-                addRuns(file, section);
+                addSstables(file, section);
             }
         }
     }
 
     /** Leaves out the runs that are known to have no name in the range. */
-    private void addRuns(Snapshot file, Section section) {
+    private void addSstables(Snapshot file, Section section) {
         KeyRange range = request.range;
         byte[] lowest = IndexKeys.of(range.bucket(), FullName.of(range.prefix()));
-        RunNames.Prefix wanted = new RunNames.Prefix(section.key(prefix), lowest);
-        for (Run run : file.runs()) {
-            if (range.isOfOneKey() ? run.mayHaveRecordsOf(lowest) : !run.isKnownEmpty(wanted.key())) {
-                sources.add(new RunNames(file, run, section, request, wanted));
+        SstableNames.Prefix wanted = new SstableNames.Prefix(section.key(prefix), lowest);
+        for (Sstable sstable : file.sstables()) {
+            if (range.isOfOneKey() ? sstable.mayHaveRecordsOf(lowest) : !sstable.isKnownEmpty(wanted.key())) {
+                sources.add(new SstableNames(file, sstable, section, request, wanted));
             }
         }
     }

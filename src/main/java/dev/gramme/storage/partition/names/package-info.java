@@ -6,7 +6,7 @@
  * for a day. A page skips them in two ways:
  *
  * <ul>
- *   <li>Each run stores where it has long <em>stretches</em> of tombstones ({@link RunNames}). Within a stretch, only
+ *   <li>Each run stores where it has long <em>stretches</em> of tombstones ({@link SstableNames}). Within a stretch, only
  *       another source can have a value. Stretches help from the first page on, also after a restart.
  *   <li>That leaves tombstones in the memtable, deleted values that no merge has dropped yet, and expired values. The
  *       first page that passes them remembers their range as a <em>gap</em> ({@link Gaps}).

@@ -38,30 +38,30 @@ public final class BlockReader implements Closeable {
     }
 
     private final Archive archive;
-    private final DamageMarks marks;
+    private final DamageMarkers markers;
     private final Map<String, Bytes> copies;
     private final ReentrantLock readingLargeBlock;
     private final DownloadCache cache = new DownloadCache();
 
     public BlockReader(Archive archive) throws IOException {
-        this(archive, new DamageMarks(archive.location()), Map.of(), new ReentrantLock());
+        this(archive, new DamageMarkers(archive.location()), Map.of(), new ReentrantLock());
     }
 
     private BlockReader(
-            Archive archive, DamageMarks marks, Map<String, Bytes> copies, ReentrantLock readingLargeBlock) {
+            Archive archive, DamageMarkers markers, Map<String, Bytes> copies, ReentrantLock readingLargeBlock) {
         this.archive = archive;
-        this.marks = marks;
+        this.markers = markers;
         this.copies = copies;
         this.readingLargeBlock = readingLargeBlock;
     }
 
     /** Returns a reader whose {@link #readWithParity} prefers the blocks of a {@link ChainCache}, by their places. */
     BlockReader withCopies(Map<String, Bytes> byPlace) {
-        return new BlockReader(archive, marks, byPlace, readingLargeBlock);
+        return new BlockReader(archive, markers, byPlace, readingLargeBlock);
     }
 
-    public DamageMarks marks() {
-        return marks;
+    public DamageMarkers markers() {
+        return markers;
     }
 
     /** Avoids repeated downloads, until this reader is closed. */
@@ -102,7 +102,7 @@ public final class BlockReader implements Closeable {
     private List<DamageException> readAndRepair(List<Block> blocks, Receiver receiver) throws IOException {
         List<DamageException> repaired = new ArrayList<>();
         Repair byParity = (block, stored, error) -> {
-            marks.add(block.file());
+            markers.add(block.file());
             repaired.add(error);
             return Parity.repair(Arrays.copyOf(stored, block.size()), block::matches)
                     .orElseThrow(() -> error);
@@ -135,10 +135,10 @@ public final class BlockReader implements Closeable {
                 cache.put(block, stored);
                 receiver.block(block, stored);
             } catch (DamageException e) {
-                marks.add(block.file());
+                markers.add(block.file());
                 damage.add(e);
             } catch (MalformedException e) {
-                marks.add(block.file());
+                markers.add(block.file());
                 damage.add(damaged(block, String.valueOf(e.getMessage()), e));
             }
         }

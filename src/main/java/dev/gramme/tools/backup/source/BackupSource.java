@@ -6,7 +6,7 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.antientropy.MerkleTree;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.backup.PageFences;
 import dev.gramme.protocol.backup.snapshot.SnapshotAttempt;
@@ -52,7 +52,7 @@ public final class BackupSource {
     private final Map<Integer, PageFences> fences = new ConcurrentHashMap<>();
 
     /** The worst state of the copy in any answer, for each partition. */
-    private final Map<Integer, CopyState> copies = new ConcurrentHashMap<>();
+    private final Map<Integer, ReplicaCondition> conditions = new ConcurrentHashMap<>();
 
     private final RecentRoots recentRoots;
     private final LongSupplier nanoClock;
@@ -258,8 +258,8 @@ public final class BackupSource {
     }
 
     /** Returns the worst state that the node has reported for its copy since {@link #beginAttempt}. */
-    public CopyState copy(int partition) {
-        return copies.getOrDefault(partition, CopyState.INTACT);
+    public ReplicaCondition condition(int partition) {
+        return conditions.getOrDefault(partition, ReplicaCondition.INTACT);
     }
 
     /** Returns the combined fences of the partition's pages that were read since {@link #beginAttempt}. */
@@ -270,7 +270,7 @@ public final class BackupSource {
     /** Begins another attempt to read the partition, and forgets the fences of the previous one. */
     public void beginAttempt(int partition) {
         fences.remove(partition);
-        copies.remove(partition);
+        conditions.remove(partition);
     }
 
     /**
@@ -290,9 +290,9 @@ public final class BackupSource {
             throw new UnavailableException(id() + " has given way to another node or volume: " + source);
         }
         noteFences(partition, fencesIn(answer.headers()));
-        copies.merge(
+        conditions.merge(
                 partition,
-                CopyState.parse(answer.header("Gramme-Copy")),
+                ReplicaCondition.parse(answer.header("Gramme-Copy")),
                 BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 

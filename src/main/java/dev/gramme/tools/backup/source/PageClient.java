@@ -103,7 +103,7 @@ final class PageClient {
     }
 
     private HttpResponse<byte[]> get(String path) {
-        return node.send(path, RestClient.DEFAULT_PATIENCE, r -> r);
+        return node.send(path, RestClient.DEFAULT_TIMEOUT, r -> r);
     }
 
     /** Sends the requests that wait, as many as fit into one, and passes on the answers. */

@@ -228,7 +228,7 @@ class BatchResourceTest {
     void a_large_batch_leaves_room_for_the_requests_of_others() throws Exception {
         // The server closes a connection after six silent seconds, so warm it up, and keep the batch short.
         run(operation("put", "k0").put("text", "v"));
-        int size = BatchRun.AT_ONCE + 10;
+        int size = BatchJob.AT_ONCE + 10;
         given().get("/v1/kv/b/other").then().statusCode(404);
         CompletableFuture<Void> puts = new CompletableFuture<>();
         node.requests().holdPuts(puts);
@@ -239,11 +239,11 @@ class BatchResourceTest {
                 CompletableFuture.supplyAsync(() -> given().body(batch).post("/v1/batch"));
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
-                .until(() -> node.requests().heldPuts() == BatchRun.AT_ONCE);
+                .until(() -> node.requests().heldPuts() == BatchJob.AT_ONCE);
 
         given().get("/v1/kv/b/other").then().statusCode(404);
 
-        assertEquals(BatchRun.AT_ONCE, node.requests().heldPuts());
+        assertEquals(BatchJob.AT_ONCE, node.requests().heldPuts());
         puts.complete(null);
         assertEquals(size, answer.get().asString().lines().count());
         assertEquals(size, node.keys());

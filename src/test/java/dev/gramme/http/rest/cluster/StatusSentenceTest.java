@@ -8,7 +8,7 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
-import dev.gramme.protocol.controlplane.identity.Disputes;
+import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import java.util.List;
 import java.util.TreeMap;
@@ -21,7 +21,7 @@ class StatusSentenceTest {
         NodeId other = new NodeId("n2");
         Topology without = Topologies.settled(Claim.first(16, 3, List.of(new RingMember(other, "z", 100))));
         RingStatus ring = new RingStatus(without, new TreeMap<>(), List.of(), List.of());
-        ClusterSnapshot cluster = new ClusterSnapshot(List.of(), List.of(), ring, "", Disputes.NONE);
+        ClusterSnapshot cluster = new ClusterSnapshot(List.of(), List.of(), ring, "", RejectedPeers.NONE);
         TreeMap<NodeId, Long> hints = new TreeMap<>();
         assertTrue(StatusSentence.of(self, cluster, without, hints, false).contains("can be stopped"));
         assertTrue(StatusSentence.of(self, cluster, without, hints, true).contains("do not stop it"));

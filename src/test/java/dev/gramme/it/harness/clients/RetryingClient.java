@@ -23,11 +23,11 @@ import org.jspecify.annotations.Nullable;
  * own, it retries only what {@link Retries} allows, so a 500 reaches the test.
  *
  * @param timeout for the response to one attempt
- * @param patience the time after which no further attempt is made
+ * @param totalTimeout the time after which no further attempt is made
  * @param backoffMillis the pause after so many failed attempts
  */
 public record RetryingClient(
-        HttpClient http, Duration timeout, int maxAttempts, Duration patience, IntToLongFunction backoffMillis) {
+        HttpClient http, Duration timeout, int maxAttempts, Duration totalTimeout, IntToLongFunction backoffMillis) {
     private static final HttpClient HTTP_1_1 = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(Duration.ofSeconds(1))
@@ -76,17 +76,17 @@ public record RetryingClient(
         return new RetryingClient(HTTP_1_1, timeout, maxAttempts, Duration.ofDays(1), Retries::pauseMillis);
     }
 
-    public static RetryingClient within(Duration patience, Duration timeout) {
-        return new RetryingClient(HTTP_1_1, timeout, Integer.MAX_VALUE, patience, Retries::pauseMillis);
+    public static RetryingClient within(Duration totalTimeout, Duration timeout) {
+        return new RetryingClient(HTTP_1_1, timeout, Integer.MAX_VALUE, totalTimeout, Retries::pauseMillis);
     }
 
     /** With HTTP/2, a timeout resets a stream and leaves the connection open. */
     public RetryingClient overHttp2() {
-        return new RetryingClient(HTTP_2, timeout, maxAttempts, patience, backoffMillis);
+        return new RetryingClient(HTTP_2, timeout, maxAttempts, totalTimeout, backoffMillis);
     }
 
     public RetryingClient withBackoff(IntToLongFunction millis) {
-        return new RetryingClient(http, timeout, maxAttempts, patience, millis);
+        return new RetryingClient(http, timeout, maxAttempts, totalTimeout, millis);
     }
 
     /**
@@ -109,7 +109,7 @@ public record RetryingClient(
             String path,
             UnaryOperator<HttpRequest.Builder> request,
             Predicate<Attempt> isDone) {
-        long deadlineNanos = System.nanoTime() + patience.toNanos();
+        long deadlineNanos = System.nanoTime() + totalTimeout.toNanos();
         for (int retries = 0; ; retries++) {
             Attempt attempt = attempt(nodes.apply(retries), retries, path, request);
             if (isDone.test(attempt) || retries + 1 == maxAttempts || attempt.endedNanos() - deadlineNanos >= 0) {

@@ -99,7 +99,7 @@ final class Jobs implements Churn {
         assertThat(query(ALL_JOBS, Integer.MAX_VALUE)).as("all jobs").isEqualTo(List.copyOf(stored));
         Awaitility.await("the index has the open jobs")
                 .pollInterval(Duration.ofSeconds(1))
-                .atMost(PatientClient.PATIENCE)
+                .atMost(PatientClient.TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(query(OPEN_JOBS, Integer.MAX_VALUE)).isEqualTo(List.copyOf(open)));
     }

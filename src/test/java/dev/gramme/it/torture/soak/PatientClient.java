@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the running nodes in turn, and retries each one until it is served. Thread-safe. */
 final class PatientClient {
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final int MAX_IN_FLIGHT = 16;
-    private static final RetryingClient CLIENT = RetryingClient.within(PATIENCE, Duration.ofSeconds(15))
+    private static final RetryingClient CLIENT = RetryingClient.within(TIMEOUT, Duration.ofSeconds(15))
             .withBackoff(failures -> 100L * Math.min(failures, 20));
 
     private final List<TestNode> nodes;
@@ -43,11 +43,11 @@ final class PatientClient {
     }
 
     HttpResponse<String> send(String path, UnaryOperator<HttpRequest.Builder> request) {
-        long deadlineNanos = System.nanoTime() + PATIENCE.toNanos();
+        long deadlineNanos = System.nanoTime() + TIMEOUT.toNanos();
         inFlight.acquireUninterruptibly();
         try {
             if (System.nanoTime() - deadlineNanos >= 0) {
-                throw new AssertionError(path + " waited behind other requests for " + PATIENCE);
+                throw new AssertionError(path + " waited behind other requests for " + TIMEOUT);
             }
             Attempt last = CLIENT.sendUntil(
                     earlier -> nextNode(),
@@ -56,7 +56,7 @@ final class PatientClient {
                     attempt -> isServed(attempt) || attempt.endedNanos() - deadlineNanos >= 0);
             retries.add(last.retries());
             if (!isServed(last)) {
-                throw new AssertionError(path + " was not served within " + PATIENCE + ": " + last);
+                throw new AssertionError(path + " was not served within " + TIMEOUT + ": " + last);
             }
             served.increment();
             return last.finalResponse();

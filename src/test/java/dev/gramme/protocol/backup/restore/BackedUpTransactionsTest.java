@@ -14,7 +14,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.transaction.TransactionRecord;
+import dev.gramme.protocol.transaction.TransactionStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,14 +33,14 @@ class BackedUpTransactionsTest {
             Key.of(Catalogue.TRANSACTIONS, "t"),
             3,
             100,
-            new TransactionRecord(
-                            TransactionRecord.State.DECIDED,
+            new TransactionStatus(
+                            TransactionStatus.State.DECIDED,
                             Bytes.utf8("digest"),
                             new Dot(8, 1),
                             List.of(),
                             List.of(
-                                    new TransactionRecord.Release(ANN, new Action.Release(new Dot(7, 1), PAID)),
-                                    new TransactionRecord.Release(BOB, new Action.Release(new Dot(7, 2), PAID))))
+                                    new TransactionStatus.Release(ANN, new Action.Release(new Dot(7, 1), PAID)),
+                                    new TransactionStatus.Release(BOB, new Action.Release(new Dot(7, 2), PAID))))
                     .encode(1_000, 0));
 
     private static Message.KeyState state(Key key, long counter, long time, Content content) {

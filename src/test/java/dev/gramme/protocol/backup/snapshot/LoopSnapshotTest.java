@@ -29,7 +29,7 @@ import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.transaction.Sweep;
-import dev.gramme.protocol.transaction.TransactionRecord;
+import dev.gramme.protocol.transaction.TransactionStatus;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
@@ -48,7 +48,7 @@ class LoopSnapshotTest {
     private static final VersionSet OLD = strong(Content.value(Bytes.utf8("old"), ""));
     private static final VersionSet DELETED = strong(Content.delete());
     private static final VersionSet DECISION = strong(
-            new TransactionRecord(TransactionRecord.State.DECIDED, Bytes.EMPTY, new Dot(7, 1), List.of(), List.of())
+            new TransactionStatus(TransactionStatus.State.DECIDED, Bytes.EMPTY, new Dot(7, 1), List.of(), List.of())
                     .encode(0, 0));
     private static final int MAX_BYTES = 4_096;
 

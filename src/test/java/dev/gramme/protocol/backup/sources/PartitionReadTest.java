@@ -6,7 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.PageFences;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.dataplane.InMemoryIncompletePartitions;
@@ -40,7 +40,7 @@ class PartitionReadTest {
     }
 
     private final List<MemberReport> answering = new ArrayList<>();
-    private final Map<String, CopyState> copies = new TreeMap<>();
+    private final Map<String, ReplicaCondition> conditions = new TreeMap<>();
 
     private void answer(String members, Ring settled, @Nullable Ring target) {
         ids(members).forEach(id -> answering.add(new MemberReport(id, "1", settled, target, Set.of())));
@@ -50,7 +50,7 @@ class PartitionReadTest {
     private PartitionRead read() {
         PartitionRead read = new PartitionRead(BackupSources.ofCluster(answering.getFirst(), answering), 0, false);
         for (NodeId owner = read.nextOwner(); owner != null; owner = read.nextOwner()) {
-            read.answered(owner, 1, copies.getOrDefault(owner.name(), CopyState.INTACT));
+            read.answered(owner, 1, conditions.getOrDefault(owner.name(), ReplicaCondition.INTACT));
         }
         return read;
     }
@@ -76,23 +76,23 @@ class PartitionReadTest {
     @CsvSource({"abcd,true", "ab,true", "bcd,true", "bc,false", "ad,false"})
     void a_change_needs_half_of_both_rings(String up, boolean isComplete) {
         answer(up, ring(1, "abc"), ring(2, "abd"));
-        copies.put("d", CopyState.RECEIVING);
+        conditions.put("d", ReplicaCondition.RECEIVING);
         assertThat(read().isComplete()).isEqualTo(isComplete);
-        assertThat(read().copies()).isEqualTo(ids(up));
+        assertThat(read().conditions()).isEqualTo(ids(up));
     }
 
     @Test
     void once_a_change_has_ended_anywhere_all_new_owners_are_read() {
         answer("acd", ring(1, "abc"), ring(2, "abd"));
         answer("b", ring(2, "abd"), null);
-        assertThat(read().copies()).isEqualTo(ids("abcd"));
+        assertThat(read().conditions()).isEqualTo(ids("abcd"));
     }
 
     @ParameterizedTest
     @EnumSource(names = {"RECEIVING", "UNCHECKED"})
-    void only_an_intact_copy_counts_in_the_settled_ring(CopyState copy) {
+    void only_an_intact_copy_counts_in_the_settled_ring(ReplicaCondition condition) {
         answer("ab", ring(1, "abc"), null);
-        copies.put("b", copy);
+        conditions.put("b", condition);
         assertThat(read().isComplete()).isFalse();
     }
 
@@ -100,7 +100,7 @@ class PartitionReadTest {
     void a_wiped_founder_with_a_ring_of_its_own_is_no_source() {
         answer("b", ring(2, "abc"), null);
         answer("a", ring(1, "a"), null);
-        assertThat(read().lacking()).containsExactlyElementsOf(ids("ac"));
+        assertThat(read().incomplete()).containsExactlyElementsOf(ids("ac"));
     }
 
     @ParameterizedTest
@@ -117,11 +117,11 @@ class PartitionReadTest {
 
     @ParameterizedTest
     @CsvSource({"abd,''", "ab,d"})
-    void a_member_that_must_hand_the_partition_off_is_read_or_named(String proposed, String lacking) {
+    void a_member_that_must_hand_the_partition_off_is_read_or_named(String proposed, String incomplete) {
         answer("abc", ring(1, "abc"), ring(2, proposed));
         answering.add(new MemberReport(new NodeId("d"), "1", ring(1, "abc"), ring(2, proposed), Set.of(0)));
         assertThat(read().isComplete()).isTrue();
-        assertThat(read().lacking()).containsExactlyElementsOf(ids(lacking));
+        assertThat(read().incomplete()).containsExactlyElementsOf(ids(incomplete));
     }
 
     @Test
@@ -152,13 +152,13 @@ class PartitionReadTest {
         Function<NodeId, PageFences> fences = member -> ids(behind).contains(member) ? older : purged;
         PartitionRead second = read().nextAttempt(fences);
         assertThat(second.members()).isEqualTo(ids(owners));
-        ids(owners).forEach(owner -> second.answered(owner, 1, CopyState.INTACT));
+        ids(owners).forEach(owner -> second.answered(owner, 1, ReplicaCondition.INTACT));
 
         PartitionRead third = second.nextAttempt(fences);
         assertThat(third.members()).isEqualTo(ids(last));
         assertThat(Stream.generate(third::nextOwner).takeWhile(Objects::nonNull))
                 .isEqualTo(ids(last));
-        assertThat(third.lacking()).hasSize(owners.length() - last.length());
+        assertThat(third.incomplete()).hasSize(owners.length() - last.length());
         assertThat(third.nextAttempt(fences)).isNull();
         assertThat(purged.with(older).fence(true)).isEqualTo(PurgeFence.NONE);
     }
@@ -167,7 +167,7 @@ class PartitionReadTest {
     void no_other_owner_stands_in_for_a_snapshot_that_has_failed() {
         answer("ab", ring(1, "abc"), null);
         PartitionRead read = new PartitionRead(BackupSources.ofCluster(answering.getFirst(), answering), 0, true);
-        ids("ab").forEach(owner -> read.answered(owner, 1, CopyState.INTACT));
+        ids("ab").forEach(owner -> read.answered(owner, 1, ReplicaCondition.INTACT));
         assertThat(read.ownersToRead()).isEqualTo(ids("ab"));
 
         assertThat(read.failed(new NodeId("a"))).isFalse();

@@ -16,7 +16,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
@@ -57,7 +57,7 @@ class ClusterAdminTest {
     private static final NodeId N5 = new NodeId("n5");
     private static final NodeId N6 = new NodeId("n6");
 
-    private final TreeMap<NodeId, MemberDescriptor> records = new TreeMap<>();
+    private final TreeMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
     private final TreeMap<NodeId, Liveness> liveness = new TreeMap<>();
     private Catalogue buckets = Catalogue.EMPTY;
     private int format = 1;
@@ -104,13 +104,13 @@ class ClusterAdminTest {
     }
 
     private void publishes(NodeId id, String zone, int weight, TransitionProgress progress) {
-        records.put(
+        descriptors.put(
                 id,
                 new MemberDescriptor(
                         id,
                         1,
                         1,
-                        MemberDescriptor.Standing.SERVING,
+                        MemberDescriptor.ServingState.SERVING,
                         "b",
                         "h",
                         zone,
@@ -156,10 +156,10 @@ class ClusterAdminTest {
 
     private ClusterCommandOutcome ask(ClusterCommand command) {
         SortedMap<NodeId, StorageReport> reports = new TreeMap<>();
-        records.keySet().forEach(id -> reports.put(id, StorageReport.UNKNOWN));
+        descriptors.keySet().forEach(id -> reports.put(id, StorageReport.UNKNOWN));
         ClusterCommandOutcome answer =
-                agreement.administer(command, records, liveness, new KnownStorage(reports, new TreeMap<>()));
-        agreement.membersChanged(records);
+                agreement.administer(command, descriptors, liveness, new KnownStorage(reports, new TreeMap<>()));
+        agreement.membersChanged(descriptors);
         carryOut();
         return answer;
     }
@@ -201,7 +201,7 @@ class ClusterAdminTest {
                         new TransitionProgress(1, proposal().id(), phase, 0, 0, 0, 0));
             }
         }
-        agreement.membersChanged(records);
+        agreement.membersChanged(descriptors);
         carryOut();
     }
 
@@ -242,7 +242,7 @@ class ClusterAdminTest {
 
     private String followLeaveOfN4(long bytesAboveReserve) {
         SortedMap<NodeId, Long> free = new TreeMap<>();
-        records.keySet().forEach(id -> free.put(id, DiskReserve.BASE_BYTES + bytesAboveReserve));
+        descriptors.keySet().forEach(id -> free.put(id, DiskReserve.BASE_BYTES + bytesAboveReserve));
         StagedChange leave = new StagedChange(N4, 0, 1, StagedChange.Kind.LEAVE, 0, null);
         return ask(new ClusterCommand.Follow(1, List.of(leave), free)).refusal();
     }
@@ -320,8 +320,8 @@ class ClusterAdminTest {
         format = Formats.EVICTIONS;
         first.memberIds().headSet(N4).forEach(id -> up(id, first.zoneOf(id), 100));
         assertEquals("", stage(StagedChange.Kind.EVICT, N4, 0, null));
-        assertTrue(CompatibilityCheck.objectionToReplicas(
-                        3, Objects.requireNonNull(records.get(N4)), agreement.table(), true)
+        assertTrue(CompatibilityCheck.rejectionOfReplicas(
+                        3, Objects.requireNonNull(descriptors.get(N4)), agreement.table(), true)
                 .isPresent());
     }
 
@@ -437,7 +437,7 @@ class ClusterAdminTest {
     }
 
     private String waitingFor() {
-        return agreement.status(records, liveness, NOW).waitingFor().toString();
+        return agreement.status(descriptors, liveness, NOW).waitingFor().toString();
     }
 
     @Test
@@ -452,7 +452,7 @@ class ClusterAdminTest {
         liveness.put(N5, Liveness.UP);
         allPublish(Phase.PREPARED);
         publishes(N5, "zone-2", 100, new TransitionProgress(1, proposal().id(), Phase.PREPARED, 77, 40, 0, 0));
-        agreement.membersChanged(records);
+        agreement.membersChanged(descriptors);
         carryOut();
         assertContains(waitingFor(), "transfers: n5 has 40 of 77 partitions");
     }
@@ -486,7 +486,7 @@ class ClusterAdminTest {
         assertEquals(
                 "",
                 agreement
-                        .administer(new ClusterCommand.Cancel(), records, liveness, KnownStorage.NONE)
+                        .administer(new ClusterCommand.Cancel(), descriptors, liveness, KnownStorage.NONE)
                         .refusal());
         assertEquals("[]", waitingFor());
     }
@@ -495,7 +495,7 @@ class ClusterAdminTest {
     void a_failed_write_holds_the_phase_back_and_is_repeated() {
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
         RingPlan plan = plan();
-        agreement.administer(new ClusterCommand.Commit(plan.id()), records, liveness, KnownStorage.NONE);
+        agreement.administer(new ClusterCommand.Commit(plan.id()), descriptors, liveness, KnownStorage.NONE);
         ControlEffect.PersistTopology keep = requireTopologyToPersist(agreement);
         agreement.handle(new ControlEvent.TopologyPersisted(keep.sequence(), "the disk is full"), NOW);
         assertNull(topologyToPersist(agreement));
@@ -555,7 +555,7 @@ class ClusterAdminTest {
             format = Formats.PLACEMENT - 1;
             up(N4, "zone-1", 100);
             assertContains(ask(change).refusal(), "n4 runs an older version", "upgrade it first");
-            records.remove(N4);
+            descriptors.remove(N4);
             down(N4);
             assertContains(ask(change).refusal(), "n4 has been down since");
             stage(StagedChange.Kind.REMOVE, N4, 0, null);
@@ -608,20 +608,20 @@ class ClusterAdminTest {
 
     @Test
     void an_older_node_is_kept_out_while_a_change_of_n_is_pending() {
-        MemberDescriptor older = records.get(N2);
+        MemberDescriptor older = descriptors.get(N2);
         upgradeAll();
-        assertEquals(Optional.empty(), CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true));
+        assertEquals(Optional.empty(), CompatibilityCheck.rejectionOfReplicas(3, older, agreement.table(), true));
         assertContains(
-                Objection.toText(CompatibilityCheck.objectionToReplicas(2, older, agreement.table(), true)),
+                Rejection.toText(CompatibilityCheck.rejectionOfReplicas(2, older, agreement.table(), true)),
                 "it has N = 2");
 
         ask(ClusterCommand.Stage.replicas(4));
 
         assertContains(
-                Objection.toText(CompatibilityCheck.objectionToReplicas(3, older, agreement.table(), true)),
+                Rejection.toText(CompatibilityCheck.rejectionOfReplicas(3, older, agreement.table(), true)),
                 "Upgrade that node");
         assertEquals(
-                Optional.empty(), CompatibilityCheck.objectionToReplicas(2, records.get(N2), agreement.table(), true));
+                Optional.empty(), CompatibilityCheck.rejectionOfReplicas(2, descriptors.get(N2), agreement.table(), true));
     }
 
     @Test
@@ -629,7 +629,7 @@ class ClusterAdminTest {
         Ring original = Claim.first(64, 1, first.members().values());
         RingSnapshot raised =
                 new RingSnapshot(Claim.change(original, 3, first.members().values()), null, List.of());
-        assertContains(Objection.toText(agreement.merge(raised, original.lineageIfFirst() + 1, N2)), "another cluster");
+        assertContains(Rejection.toText(agreement.merge(raised, original.lineageIfFirst() + 1, N2)), "another cluster");
 
         assertEquals(Optional.empty(), agreement.merge(raised, original.lineageIfFirst(), N2));
 

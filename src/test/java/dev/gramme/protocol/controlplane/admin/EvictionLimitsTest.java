@@ -28,22 +28,22 @@ class EvictionLimitsTest {
 
     @Test
     void a_member_that_is_a_local_quorum_by_itself_stays() {
-        assertThat(EvictionLimits.objection(ring(3, "aabbcc"), FIRST, List.of(), /* hasSites= */ true, REMEDIES))
+        assertThat(EvictionLimits.rejection(ring(3, "aabbcc"), FIRST, List.of(), /* hasSites= */ true, REMEDIES))
                 .isPresent();
-        assertThat(EvictionLimits.objection(ring(6, "aaaabbb"), FIRST, List.of(), /* hasSites= */ true, REMEDIES))
+        assertThat(EvictionLimits.rejection(ring(6, "aaaabbb"), FIRST, List.of(), /* hasSites= */ true, REMEDIES))
                 .isEmpty();
     }
 
     @Test
     void the_spread_worsens_if_a_zone_is_lost_although_none_has_more_than_two_copies() {
-        assertThat(EvictionLimits.objectionToSpread(ring(4, "aabbc"), ring(4, "aabb")))
+        assertThat(EvictionLimits.rejectionOfSpread(ring(4, "aabbc"), ring(4, "aabb")))
                 .isPresent();
     }
 
     @Test
     void the_spread_worsens_if_a_zone_gets_more_copies_although_no_zone_is_lost() {
         Ring even = ring(6, "aaabbbb");
-        assertThat(EvictionLimits.objectionToSpread(even, ring(6, "aabbbb"))).isPresent();
-        assertThat(EvictionLimits.objectionToSpread(even, ring(6, "aaabbb"))).isEmpty();
+        assertThat(EvictionLimits.rejectionOfSpread(even, ring(6, "aabbbb"))).isPresent();
+        assertThat(EvictionLimits.rejectionOfSpread(even, ring(6, "aaabbb"))).isEmpty();
     }
 }

@@ -10,7 +10,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class SizeFollowerTest implements SizeFollower.Out {
     private static final PodSet PODS = new PodSet("g");
 
-    private final SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
+    private final SortedMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
     private final SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
     private final Map<NodeId, PodStatus> unusualAnswers = new TreeMap<>();
     private final Map<NodeId, Long> questions = new TreeMap<>();
@@ -204,7 +204,7 @@ class SizeFollowerTest implements SizeFollower.Out {
         start(1, 3);
         answers(0, 3, Stage.RUNNING, false);
         isTerminating = true;
-        assertThat(Objection.toText(after(1_000).stopObstacle())).contains("rebuilding");
+        assertThat(Rejection.toText(after(1_000).stopObstacle())).contains("rebuilding");
         size = WantedSize.of(0);
         assertThat(after(1).mayStop()).isTrue();
     }
@@ -217,7 +217,7 @@ class SizeFollowerTest implements SizeFollower.Out {
         PodStatus waiting = new PodStatus(3, Stage.WAITING, true, true, 0, 0);
         follower.received(PODS.pod(2), new Message.PodPoll(7, false, waiting), cluster(), nowNanos, this);
         answerAll();
-        assertThat(Objection.toText(decision.stopObstacle())).isEqualTo("g-2 restarts first");
+        assertThat(Rejection.toText(decision.stopObstacle())).isEqualTo("g-2 restarts first");
     }
 
     @Test
@@ -302,7 +302,7 @@ class SizeFollowerTest implements SizeFollower.Out {
         assertThat(after(1).readyObstacle()).isEmpty();
         liveness.put(PODS.pod(4), Liveness.DOWN);
         liveness.put(PODS.pod(5), Liveness.DOWN);
-        assertThat(Objection.toText(after(1).readyObstacle())).contains("Scale up again to 6");
+        assertThat(Rejection.toText(after(1).readyObstacle())).contains("Scale up again to 6");
     }
 
     private void proposeFourthPod() {
@@ -328,13 +328,13 @@ class SizeFollowerTest implements SizeFollower.Out {
 
     private void run(int pod, String zone, int format) {
         NodeId id = PODS.pod(pod);
-        records.put(
+        descriptors.put(
                 id,
                 new MemberDescriptor(
                         id,
                         1,
                         1,
-                        MemberDescriptor.Standing.SERVING,
+                        MemberDescriptor.ServingState.SERVING,
                         "",
                         "",
                         zone,
@@ -377,7 +377,7 @@ class SizeFollowerTest implements SizeFollower.Out {
 
     private KnownCluster cluster() {
         return new KnownCluster(
-                new Topology(1, ring, proposal, null, false, new BitSet(), false), records, liveness, hasSites);
+                new Topology(1, ring, proposal, null, false, new BitSet(), false), descriptors, liveness, hasSites);
     }
 
     private static List<String> changes(FollowDecision decided) {

@@ -11,7 +11,7 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.Provenance;
+import dev.gramme.protocol.message.IdentityReport;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +29,7 @@ class AdmissionRulesTest {
             new NodeId("n2"),
             1,
             1,
-            MemberDescriptor.Standing.SERVING,
+            MemberDescriptor.ServingState.SERVING,
             "b",
             "h",
             "z",
@@ -72,15 +72,15 @@ class AdmissionRulesTest {
         "true, true, false, false"
     })
     void a_lone_founder_with_data_yields_only_in_its_first_run_to_a_cluster_that_lists_and_knew_it(
-            boolean isFirstRun, boolean isListed, boolean wasKnown, boolean yields) {
+            boolean isFirstBoot, boolean isListed, boolean wasKnown, boolean yields) {
         Ring alone = Claim.first(8, 3, List.of(new RingMember(SELF, "z", 100)));
-        Set<Provenance.Fact> facts = Set.of(
-                isListed ? Provenance.Fact.LISTS_RECEIVER : Provenance.Fact.MEMBER,
-                wasKnown ? Provenance.Fact.KNEW_RECEIVER : Provenance.Fact.BACKED);
+        Set<IdentityReport.Fact> facts = Set.of(
+                isListed ? IdentityReport.Fact.LISTS_RECEIVER : IdentityReport.Fact.MEMBER,
+                wasKnown ? IdentityReport.Fact.KNEW_RECEIVER : IdentityReport.Fact.BACKED);
         AdmissionRules rules =
-                new AdmissionRules(SELF, Topologies.settled(alone), ClusterIdentity.NONE.withId(ID), false, isFirstRun);
+                new AdmissionRules(SELF, Topologies.settled(alone), ClusterIdentity.NONE.withId(ID), false, isFirstBoot);
 
-        assertThat(rules.objection(CALLER, new Provenance(OTHER_ID, 2, ring.hash(), facts, 0, ""), List::of)
+        assertThat(rules.rejection(CALLER, new IdentityReport(OTHER_ID, 2, ring.hash(), facts, 0, ""), List::of)
                         .isEmpty())
                 .isEqualTo(yields);
     }
@@ -93,13 +93,13 @@ class AdmissionRulesTest {
         List<AdmissionRules.Witness> witnesses =
                 List.of(new AdmissionRules.Witness(new NodeId("n3"), hasRing ? 2 : 1, true));
 
-        assertThat(rules.objection(CALLER, new Provenance(ID, 2, 0, Set.of(), 0, ""), () -> witnesses)
+        assertThat(rules.rejection(CALLER, new IdentityReport(ID, 2, 0, Set.of(), 0, ""), () -> witnesses)
                         .isEmpty())
                 .isEqualTo(hasRing);
     }
 
     private boolean admits(long clusterId, long ringVersion, String... witnesses) {
-        Set<Provenance.Fact> facts = Set.of(Provenance.Fact.MEMBER, Provenance.Fact.LISTS_RECEIVER);
+        Set<IdentityReport.Fact> facts = Set.of(IdentityReport.Fact.MEMBER, IdentityReport.Fact.LISTS_RECEIVER);
         List<AdmissionRules.Witness> all = Stream.of(witnesses)
                 .map(name -> new AdmissionRules.Witness(new NodeId(name), ringVersion, false))
                 .toList();
@@ -109,7 +109,7 @@ class AdmissionRulesTest {
                         ClusterIdentity.NONE.withId(ID),
                         isEmpty,
                         /* isFirstRun= */ false)
-                .objection(CALLER, new Provenance(clusterId, ringVersion, ring.hash(), facts, 0, ""), () -> all)
+                .rejection(CALLER, new IdentityReport(clusterId, ringVersion, ring.hash(), facts, 0, ""), () -> all)
                 .isEmpty();
     }
 }

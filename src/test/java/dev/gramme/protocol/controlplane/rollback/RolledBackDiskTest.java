@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.controlplane.ActorFate;
-import dev.gramme.protocol.controlplane.ControlCluster;
+import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
+import dev.gramme.protocol.controlplane.ControlCluster;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
@@ -31,7 +31,7 @@ class RolledBackDiskTest {
     private static final NodeId FIRST = ControlCluster.node(1);
 
     private final ControlCluster cluster = new ControlCluster(5, 1);
-    private SavedMarks snapshot = SavedMarks.NONE;
+    private SavedDiskEpochs snapshot = SavedDiskEpochs.NONE;
 
     @BeforeEach
     void write_after_a_snapshot() {
@@ -49,7 +49,7 @@ class RolledBackDiskTest {
 
     private static long verdicts(Process process) {
         return process.effects.stream()
-                .filter(effect -> effect instanceof ControlEffect.SaveMarks write && write.witness() != null)
+                .filter(effect -> effect instanceof ControlEffect.SaveEpochs write && write.witness() != null)
                 .count();
     }
 
@@ -62,7 +62,7 @@ class RolledBackDiskTest {
                 second,
                 /* bootId= */ 7,
                 /* incarnation= */ cluster.now().wallMillis(),
-                MemberDescriptor.Standing.SERVING,
+                MemberDescriptor.ServingState.SERVING,
                 ControlCluster.address(2),
                 "http",
                 "",
@@ -145,17 +145,17 @@ class RolledBackDiskTest {
 
         cluster.at(5).isDiskFull = false;
         cluster.run(2_000);
-        assertThat(restarted.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorFate.RESUME));
+        assertThat(restarted.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorReuse.RESUME));
     }
 
     @ParameterizedTest
     @CsvSource({"4, RESUME", "5, RENEW"})
-    void the_actor_is_resumed_only_if_a_witness_has_kept_running(int stopped, ActorFate fate) {
+    void the_actor_is_resumed_only_if_a_witness_has_kept_running(int stopped, ActorReuse actorReuse) {
         IntStream.rangeClosed(1, stopped).forEach(cluster::kill);
         IntStream.rangeClosed(1, stopped).forEach(cluster::restart);
         cluster.run(4_000);
 
-        assertThat(cluster.at(1).effects).containsOnlyOnce(new ControlEffect.SettleActor(fate));
+        assertThat(cluster.at(1).effects).containsOnlyOnce(new ControlEffect.SettleActor(actorReuse));
     }
 
     @Test
@@ -165,7 +165,7 @@ class RolledBackDiskTest {
                 .handle(new ControlEvent.SeedsResolved(List.of(ControlCluster.address(1))));
         cluster.run(2_000);
         join(joining);
-        SavedMarks early = Objects.requireNonNull(cluster.marksOnDisk.get(joining));
+        SavedDiskEpochs early = Objects.requireNonNull(cluster.marksOnDisk.get(joining));
         cluster.at(6).handle(new ControlEvent.LogAdvanced());
         cluster.run(2_000);
         cluster.kill(6);
@@ -177,7 +177,7 @@ class RolledBackDiskTest {
         cluster.run(3_000);
         join(joining);
 
-        assertThat(restored.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorFate.RENEW));
+        assertThat(restored.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorReuse.RENEW));
     }
 
     private void join(NodeId node) {
@@ -203,7 +203,7 @@ class RolledBackDiskTest {
         Process restarted = lone.restart(1);
         lone.run(100);
 
-        assertThat(restarted.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorFate.SKIP_AHEAD));
+        assertThat(restarted.effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorReuse.SKIP_AHEAD));
     }
 
     @Test
@@ -225,7 +225,7 @@ class RolledBackDiskTest {
         cluster.run(15_000);
 
         assertThat(cluster.at(1).effects)
-                .noneMatch(effect -> effect instanceof ControlEffect.SaveMarks
-                        || (effect instanceof ControlEffect.Send send && send.message() instanceof Message.DiskMarks));
+                .noneMatch(effect -> effect instanceof ControlEffect.SaveEpochs
+                        || (effect instanceof ControlEffect.Send send && send.message() instanceof Message.DiskEpochs));
     }
 }

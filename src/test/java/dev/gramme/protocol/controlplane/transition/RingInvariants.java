@@ -40,9 +40,9 @@ public final class RingInvariants {
         broken.add("at " + world.millis + " ms: " + what);
     }
 
-    void merged(RingProcess process, String objection) {
-        if (!objection.isEmpty()) {
-            broken(process.id + " can't merge: " + objection);
+    void merged(RingProcess process, String rejection) {
+        if (!rejection.isEmpty()) {
+            broken(process.id + " can't merge: " + rejection);
         }
     }
 

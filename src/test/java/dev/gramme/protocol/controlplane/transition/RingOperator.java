@@ -270,7 +270,7 @@ public final class RingOperator {
                     changing.add(process.id + " " + topology.phase() + " "
                             + topology.proposal().id() + " "
                             + process.agreement()
-                                    .status(process.records(), world.liveness(), world.now())
+                                    .status(process.descriptors(), world.liveness(), world.now())
                                     .waitingFor());
                 }
             }

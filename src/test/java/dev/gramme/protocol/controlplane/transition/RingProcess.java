@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.text.Objection;
+import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.RingAgreement;
@@ -28,7 +28,7 @@ public final class RingProcess {
     private final RingSimulation world;
     private @Nullable RingAgreement agreement;
     private @Nullable PersistedTopology disk;
-    private SortedMap<NodeId, MemberDescriptor> records = new TreeMap<>();
+    private SortedMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
     private Topology published;
     private final Topology[] views = new Topology[RingSimulation.LOOPS];
     private final long[] reportedEpochs = new long[RingSimulation.LOOPS];
@@ -73,13 +73,13 @@ public final class RingProcess {
         return agreement().topology();
     }
 
-    public SortedMap<NodeId, MemberDescriptor> records() {
-        return records;
+    public SortedMap<NodeId, MemberDescriptor> descriptors() {
+        return descriptors;
     }
 
     public void start() {
         agreement = new RingAgreement(world.settings(id), disk, () -> Catalogue.EMPTY, world.rules);
-        records = new TreeMap<>();
+        descriptors = new TreeMap<>();
         pulling.clear();
         published = agreement.topology();
         for (int loop = 0; loop < RingSimulation.LOOPS; loop++) {
@@ -116,7 +116,7 @@ public final class RingProcess {
     }
 
     public ClusterCommandOutcome execute(ClusterCommand command) {
-        ClusterCommandOutcome answer = agreement().administer(command, records, world.liveness(), KnownStorage.NONE);
+        ClusterCommandOutcome answer = agreement().administer(command, descriptors, world.liveness(), KnownStorage.NONE);
         afterEvent();
         return answer;
     }
@@ -124,7 +124,7 @@ public final class RingProcess {
     public void exchangeWith(RingProcess peer, boolean answerWanted) {
         RingSnapshot table = agreement().table();
         long lineage = agreement().lineage();
-        TreeMap<NodeId, MemberDescriptor> known = new TreeMap<>(records);
+        TreeMap<NodeId, MemberDescriptor> known = new TreeMap<>(descriptors);
         world.send(id, peer.id, () -> peer.hears(this, table, lineage, known, answerWanted));
     }
 
@@ -137,14 +137,14 @@ public final class RingProcess {
         if (agreement == null) {
             return;
         }
-        known.forEach((node, record) -> {
-            MemberDescriptor mine = records.get(node);
-            if (!node.equals(id) && (mine == null || record.incarnation() > mine.incarnation())) {
-                records.put(node, record);
+        known.forEach((node, descriptor) -> {
+            MemberDescriptor mine = descriptors.get(node);
+            if (!node.equals(id) && (mine == null || descriptor.incarnation() > mine.incarnation())) {
+                descriptors.put(node, descriptor);
             }
         });
-        world.checks.merged(this, Objection.toText(agreement.merge(table, lineage, from.id)));
-        agreement.membersChanged(records);
+        world.checks.merged(this, Rejection.toText(agreement.merge(table, lineage, from.id)));
+        agreement.membersChanged(descriptors);
         agreement.memberAnswered();
         afterEvent();
         if (answerWanted) {
@@ -157,13 +157,13 @@ public final class RingProcess {
         RingAgreement running = agreement();
         for (int round = 0; round < 10; round++) {
             TransitionProgress progress = running.progress(world.now());
-            MemberDescriptor own = records.get(id);
+            MemberDescriptor own = descriptors.get(id);
             if (own != null && own.progress().equals(progress)) {
                 break;
             }
             incarnation++;
-            records.put(id, record(progress));
-            running.membersChanged(records);
+            descriptors.put(id, descriptor(progress));
+            running.membersChanged(descriptors);
         }
         for (ControlEffect effect : running.effects()) {
             if (effect instanceof ControlEffect.PersistTopology keep) {
@@ -176,12 +176,12 @@ public final class RingProcess {
         world.checks.check(this);
     }
 
-    private MemberDescriptor record(TransitionProgress progress) {
+    private MemberDescriptor descriptor(TransitionProgress progress) {
         return new MemberDescriptor(
                 id,
                 bootId,
                 incarnation,
-                MemberDescriptor.Standing.SERVING,
+                MemberDescriptor.ServingState.SERVING,
                 "bridge-of-" + id,
                 "http-of-" + id,
                 "z",
@@ -197,19 +197,19 @@ public final class RingProcess {
         int now = bootId;
         boolean full = world.random.nextInt(100) < fullDiskPercent;
         if (world.lyingDisks) {
-            world.after(0, () -> inThisRun(now, () -> handle(new ControlEvent.TopologyPersisted(keep.sequence(), ""))));
-            world.after(world.random.nextInt(200), () -> inThisRun(now, () -> disk = keep.topology()));
+            world.after(0, () -> inThisBoot(now, () -> handle(new ControlEvent.TopologyPersisted(keep.sequence(), ""))));
+            world.after(world.random.nextInt(200), () -> inThisBoot(now, () -> disk = keep.topology()));
             return;
         }
         world.after(
                 1 + world.random.nextInt(15),
-                () -> inThisRun(now, () -> {
+                () -> inThisBoot(now, () -> {
                     if (!full) {
                         disk = PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(keep.topology()));
                     }
                     world.after(
                             world.random.nextInt(5),
-                            () -> inThisRun(
+                            () -> inThisBoot(
                                     now,
                                     () -> handle(new ControlEvent.TopologyPersisted(
                                             keep.sequence(), full ? "the disk is full" : ""))));
@@ -221,7 +221,7 @@ public final class RingProcess {
         int now = bootId;
         for (int i = 0; i < RingSimulation.LOOPS; i++) {
             int loop = i;
-            world.after(world.random.nextInt(12), () -> inThisRun(now, () -> useTopology(loop, topology)));
+            world.after(world.random.nextInt(12), () -> inThisBoot(now, () -> useTopology(loop, topology)));
         }
     }
 
@@ -248,7 +248,7 @@ public final class RingProcess {
                 reportedEpochs[loop] = epoch;
                 world.after(
                         world.random.nextInt(10),
-                        () -> inThisRun(now, () -> handle(new ControlEvent.LoopCaughtUp(loop, epoch))));
+                        () -> inThisBoot(now, () -> handle(new ControlEvent.LoopCaughtUp(loop, epoch))));
             }
         }
     }
@@ -273,7 +273,7 @@ public final class RingProcess {
         int now = bootId;
         world.after(
                 1 + world.random.nextInt(80),
-                () -> inThisRun(now, () -> {
+                () -> inThisBoot(now, () -> {
                     Proposal mine = view(partition).proposal();
                     if (mine == null || !mine.id().isSameChange(change)) {
                         return;
@@ -286,7 +286,7 @@ public final class RingProcess {
                 }));
     }
 
-    private void inThisRun(int ofRun, Runnable task) {
+    private void inThisBoot(int ofRun, Runnable task) {
         if (agreement != null && bootId == ofRun) {
             task.run();
         }

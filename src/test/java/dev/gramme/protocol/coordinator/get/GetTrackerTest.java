@@ -9,7 +9,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.coordinator.get.GetTracker.Verdict;
+import dev.gramme.protocol.coordinator.get.GetTracker.Decision;
 import org.junit.jupiter.api.Test;
 
 class GetTrackerTest {
@@ -23,24 +23,24 @@ class GetTrackerTest {
     @Test
     void r_replies_are_enough_and_are_merged() {
         GetTracker one = two.withReply(written(1));
-        assertEquals(Verdict.UNDECIDED, one.verdict());
+        assertEquals(Decision.UNDECIDED, one.decision());
         GetTracker both = one.withReply(written(2));
-        assertEquals(Verdict.READ, both.verdict());
+        assertEquals(Decision.READ, both.decision());
         assertEquals(written(1).merge(written(2)), both.merged());
     }
 
     @Test
     void a_get_is_unavailable_when_all_have_answered_and_too_few_replies_count() {
         GetTracker refused = two.withReply(written(1)).withRefusal();
-        assertEquals(Verdict.UNAVAILABLE, refused.verdict());
-        assertEquals(Verdict.UNDECIDED, refused.withAsked().verdict());
+        assertEquals(Decision.UNAVAILABLE, refused.decision());
+        assertEquals(Decision.UNDECIDED, refused.withAsked().decision());
     }
 
     @Test
     void an_empty_state_counts_as_a_reply() {
         assertEquals(
-                Verdict.READ,
-                two.withReply(VersionSet.EMPTY).withReply(VersionSet.EMPTY).verdict());
+                Decision.READ,
+                two.withReply(VersionSet.EMPTY).withReply(VersionSet.EMPTY).decision());
     }
 
     @Test

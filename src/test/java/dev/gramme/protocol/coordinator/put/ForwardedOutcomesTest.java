@@ -122,7 +122,7 @@ class ForwardedOutcomesTest {
     @ParameterizedTest
     @CsvSource({"REFUSES, FIRST", "DOES_NOT_KNOW, FURTHER", "GOES_DOWN, FURTHER"})
     void the_next_coordinator_is_told_if_the_first_may_have_written_the_put(
-            Reaction reaction, RequestOptions.Copy copy) {
+            Reaction reaction, RequestOptions.Duplicate duplicate) {
         setView(cluster.view().liveness());
         begin();
         react(reaction);
@@ -130,8 +130,8 @@ class ForwardedOutcomesTest {
         assertThat(((Message.CoordinatePut) forwarded.getFirst().message())
                         .command()
                         .options()
-                        .copy())
-                .isEqualTo(copy);
+                        .duplicate())
+                .isEqualTo(duplicate);
     }
 
     private void begin() {

@@ -232,6 +232,6 @@ class HedgedWritesTest {
 
     @Test
     void a_reminder_makes_no_version() {
-        refused(a, write.withOptions(write.options().withCopy(RequestOptions.Copy.REMINDER)));
+        refused(a, write.withOptions(write.options().withDuplicate(RequestOptions.Duplicate.REMINDER)));
     }
 }

@@ -49,7 +49,7 @@ class PutsInSitesTest {
                 new TreeMap<>(),
                 true,
                 Sites.of(topology, SELF, "", 120));
-        WritePlan plan = new WritePlan(0, any -> w, quorum, SecondCopy.NOWHERE, SELF, view, new PeerLatency(16));
+        WritePlan plan = new WritePlan(0, any -> w, quorum, SecondReplica.NOWHERE, SELF, view, new PeerLatency(16));
         return plan.tooFewNodes() != null
                 ? List.of("refused")
                 : plan.attempts().stream()
@@ -75,8 +75,8 @@ class PutsInSitesTest {
                 topology, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), true, sites);
         BucketProperties bucket = BucketProperties.defaults("b", owners.size());
 
-        assertThat(bucket.withQuorum(BucketQuorum.LOCAL).leastCopies(view)).isEqualTo(copies);
-        assertThat(bucket.leastCopies(view)).isEqualTo(bucket.w());
+        assertThat(bucket.withQuorum(BucketQuorum.LOCAL).leastReplicas(view)).isEqualTo(copies);
+        assertThat(bucket.leastReplicas(view)).isEqualTo(bucket.w());
     }
 
     @Test

@@ -80,8 +80,8 @@ class ResentChangesTest {
                 KEY, CausalContext.EMPTY, 0, change.asPatch(Bytes.utf8(idempotencyKey)), RequestOptions.DEFAULT);
     }
 
-    private PutCommand depositAs(RequestOptions.Copy copy) {
-        return deposit.withOptions(deposit.options().withCopy(copy));
+    private PutCommand depositAs(RequestOptions.Duplicate duplicate) {
+        return deposit.withOptions(deposit.options().withDuplicate(duplicate));
     }
 
     private void silence(NodeId node) {
@@ -178,7 +178,7 @@ class ResentChangesTest {
 
     @Test
     void a_first_copy_that_is_delivered_late_does_nothing() {
-        four.put(second, depositAs(RequestOptions.Copy.FURTHER));
+        four.put(second, depositAs(RequestOptions.Duplicate.FURTHER));
         addThreeWithout(entry);
         four.put(first, deposit);
         assertThat(readWith(first)).containsExactly("{\"n\":103}");
@@ -226,7 +226,7 @@ class ResentChangesTest {
 
     @Test
     void a_reminder_changes_no_document() {
-        assertThat(four.put(first, depositAs(RequestOptions.Copy.REMINDER)))
+        assertThat(four.put(first, depositAs(RequestOptions.Duplicate.REMINDER)))
                 .extracting("failure")
                 .isEqualTo(Failure.LATE_ATTEMPT);
     }
@@ -234,7 +234,7 @@ class ResentChangesTest {
     @Test
     void nothing_is_remembered_while_a_member_would_merge_differently() {
         introduceMembers(Map.of(entry, Formats.RESENT_CHANGES - 1));
-        four.put(second, depositAs(RequestOptions.Copy.FURTHER));
+        four.put(second, depositAs(RequestOptions.Duplicate.FURTHER));
         assertThat(four.held(second, KEY).hasResentWrites()).isFalse();
     }
 
@@ -244,7 +244,7 @@ class ResentChangesTest {
         NodeId owner = four.owners(key).getFirst();
         for (int i = 0; i < 5; i++) {
             PutCommand put = four.command(key, four.held(owner, key).context(), "v");
-            four.put(owner, put.withOptions(put.options().withCopy(RequestOptions.Copy.FURTHER)));
+            four.put(owner, put.withOptions(put.options().withDuplicate(RequestOptions.Duplicate.FURTHER)));
         }
         for (NodeId each : four.owners(key)) {
             assertThat(four.held(each, key).replaced().size()).isEqualTo(2);

@@ -45,7 +45,7 @@ class WritePlanTest {
                 0,
                 any -> w,
                 strict ? Quorum.STRICT : Quorum.SLOPPY,
-                SecondCopy.NOWHERE,
+                SecondReplica.NOWHERE,
                 new NodeId(self),
                 view,
                 latency);
@@ -145,7 +145,7 @@ class WritePlanTest {
         assertThat(plan.isWritten()).isFalse();
         set(State.STORED, "d");
         assertThat(plan.isWritten()).isTrue();
-        assertThat(plan.copies()).isEqualTo(3);
+        assertThat(plan.replicas()).isEqualTo(3);
     }
 
     @Test
@@ -156,7 +156,7 @@ class WritePlanTest {
         assertThat(attempts()).containsExactly("c", "d", "c>a", "d>b");
         set(State.STORED, "c", "c>a");
         assertThat(plan.leastFilled().filled()).as("one node is one copy").isEqualTo(1);
-        assertThat(plan.copies()).isEqualTo(1);
+        assertThat(plan.replicas()).isEqualTo(1);
     }
 
     @Test
@@ -192,7 +192,7 @@ class WritePlanTest {
     void while_the_owners_become_fewer_a_majority_of_the_old_ones_is_still_needed() {
         Ring five = ring(1, "abcde");
         view = view(changing(new Ring(1, 5, five.members(), five.owners()), ring(2, "abc")), "abcde", "");
-        plan = new WritePlan(0, Ring::majority, Quorum.SLOPPY, SecondCopy.NOWHERE, new NodeId("a"), view, latency);
+        plan = new WritePlan(0, Ring::majority, Quorum.SLOPPY, SecondReplica.NOWHERE, new NodeId("a"), view, latency);
         set(State.STORED, "a", "b");
         assertThat(plan.isWritten()).isFalse();
         set(State.STORED, "e");
@@ -217,7 +217,7 @@ class WritePlanTest {
             int w = 1 + random.nextInt(topology.quorums(partition).getLast().size());
 
             view = randomView(topology, answering, random);
-            plan = new WritePlan(partition, any -> w, Quorum.SLOPPY, SecondCopy.NOWHERE, self, view, latency);
+            plan = new WritePlan(partition, any -> w, Quorum.SLOPPY, SecondReplica.NOWHERE, self, view, latency);
             answerInRandomOrder(topology, answering, random);
 
             assertThat(plan.isWritten()).as("seed %d: %s", seed, attempts()).isEqualTo(answering.size() >= w);

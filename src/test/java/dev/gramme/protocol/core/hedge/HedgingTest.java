@@ -43,7 +43,7 @@ class HedgingTest {
         for (int i = 0; i < 300; i++) {
             hedging.usual(KIND).measured((i % 3 == 0 ? 100 : 1) * MILLI, i * MILLI);
         }
-        assertThat(hedging.patienceNanos(KIND, 400)).isLessThan(50 * MILLI);
+        assertThat(hedging.hedgeDelayNanos(KIND, 400)).isLessThan(50 * MILLI);
     }
 
     @Test
@@ -51,7 +51,7 @@ class HedgingTest {
         for (int i = 0; i < 300; i++) {
             hedging.usual(KIND).measured((i < 100 ? 1 : 40) * MILLI, i * MILLI);
         }
-        assertThat(hedging.patienceNanos(KIND, 400)).isGreaterThan(150 * MILLI);
+        assertThat(hedging.hedgeDelayNanos(KIND, 400)).isGreaterThan(150 * MILLI);
     }
 
     @Test

@@ -57,7 +57,7 @@ public final class PodsFollowTheirSize {
         if (hasData && SimStatefulSet.PODS.isSurplus(node, toldSize)) {
             add(node + " is not wanted, and stopped before it had handed off its data");
         }
-        if (toldSize != 0 && waitedNanos < SimStatefulSet.TIMINGS.patience().toNanos()) {
+        if (toldSize != 0 && waitedNanos < SimStatefulSet.TIMINGS.timeout().toNanos()) {
             stopped.stream()
                     .filter(other ->
                             ring.owners().stream().anyMatch(owners -> owners.contains(node) && owners.contains(other)))
@@ -69,13 +69,13 @@ public final class PodsFollowTheirSize {
     }
 
     void waits(NodeId node, long stuckNanos) {
-        if (stuckNanos > ShutdownThread.PATIENCE.toNanos() + Timeline.SECOND) {
+        if (stuckNanos > ShutdownThread.TIMEOUT.toNanos() + Timeline.SECOND) {
             add(node + " still waits for loops that have been stuck for " + History.seconds(stuckNanos));
         }
     }
 
     void givesUp(NodeId node, long stuckNanos) {
-        if (stuckNanos < ShutdownThread.PATIENCE.toNanos()) {
+        if (stuckNanos < ShutdownThread.TIMEOUT.toNanos()) {
             add(node + " stopped out of turn, although its loops were stuck for only " + History.seconds(stuckNanos));
         }
     }

@@ -9,7 +9,7 @@ import java.util.Objects;
 
 /** The thread that holds up the shutdown of a pod after SIGTERM. It keeps running while the pod's loops are stuck. */
 final class ShutdownThread {
-    static final Duration PATIENCE = Duration.ofSeconds(3);
+    static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final SimNode node;
     private final NodeProcess process;
@@ -26,7 +26,7 @@ final class ShutdownThread {
         this.timeline = node.cluster().timeline();
         this.checker = checker;
         this.stop = stop;
-        this.wait = new StopWait(node.cluster().tampering().patienceWithStuckLoops(PATIENCE));
+        this.wait = new StopWait(node.cluster().tampering().timeoutWithStuckLoops(TIMEOUT));
     }
 
     void begin() {

@@ -1,0 +1,38 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.protocol.message.DiskEpoch;
+import dev.gramme.protocol.message.Message;
+
+/** Encodes a {@link DiskEpoch}, and the message that carries two of them. */
+public final class DiskEpochCodec {
+    public static final int MIN_EPOCH_BYTES = 10;
+
+    private DiskEpochCodec() {}
+
+    public static void writeEpoch(ByteWriter out, DiskEpoch epoch) {
+        out.varint(epoch.generation()).int64(epoch.bootId()).varint(epoch.count());
+    }
+
+    public static DiskEpoch readEpoch(ByteReader in) {
+        return new DiskEpoch(in.varint("a generation"), in.int64("a run id"), in.varint("a count"));
+    }
+
+    static void write(ByteWriter out, Message.DiskEpochs epochs) {
+        out.int64(epochs.bootId()).int64(epochs.receiverBootId());
+        writeEpoch(out, epochs.own());
+        writeEpoch(out, epochs.remembered());
+        out.flag(epochs.isSaved()).flag(epochs.isAnswer());
+    }
+
+    static Message.DiskEpochs read(ByteReader in) {
+        return new Message.DiskEpochs(
+                in.int64("a run id"),
+                in.int64("a run id"),
+                readEpoch(in),
+                readEpoch(in),
+                in.flag("saved"),
+                in.flag("an answer"));
+    }
+}

@@ -1,0 +1,28 @@
+package dev.gramme.protocol.compat;
+
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.IdentityReport;
+import dev.gramme.protocol.message.IdentityReport.Fact;
+import dev.gramme.protocol.message.RingSnapshot;
+import java.util.EnumSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes up the provenance of a node whose version, before format 16, sends none. Only its ring is known. The facts that
+ * help a node to be admitted are assumed to hold, so that it is judged by that ring alone.
+ */
+public final class OlderIdentityReport {
+    private OlderIdentityReport() {}
+
+    /** @param theirs null if the sender has left its ring out */
+    public static IdentityReport of(MemberDescriptor sender, @Nullable RingSnapshot theirs, Ring ours) {
+        return new IdentityReport(
+                0,
+                theirs == null ? sender.progress().settled() : theirs.settled().version(),
+                (theirs == null ? ours : theirs.settled()).hash(),
+                EnumSet.of(Fact.BACKED, Fact.LISTS_RECEIVER, Fact.KNEW_RECEIVER),
+                0,
+                "");
+    }
+}

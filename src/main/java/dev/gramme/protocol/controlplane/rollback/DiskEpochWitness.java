@@ -1,0 +1,75 @@
+package dev.gramme.protocol.controlplane.rollback;
+
+import dev.gramme.protocol.message.DiskEpoch;
+import dev.gramme.protocol.message.Message;
+import org.jspecify.annotations.Nullable;
+
+/** Another member, which remembers how far this node's disk has come. This class decides when it is due a message. */
+final class DiskEpochWitness {
+    private static final long ASK_AGAIN_NANOS = 100_000_000L;
+    private static final long TELL_AGAIN_NANOS = 1_000_000_000L;
+    /** Members that share no partition with this node are told less often, because there may be many. */
+    private static final long TELL_OTHERS_NANOS = 10_000_000_000L;
+
+    /** Its last message to this process. */
+    private Message.@Nullable DiskEpochs heard;
+
+    /** Whether its first message had a mark of this node. A member forgets a node that drops out of the ring. */
+    private boolean knewEarlierBoot;
+
+    private @Nullable DiskEpoch sent;
+    private long sentNanos;
+
+    void heard(Message.DiskEpochs epochs) {
+        if (heard == null) {
+            knewEarlierBoot = !epochs.remembered().equals(DiskEpoch.NONE);
+        }
+        heard = epochs;
+    }
+
+    boolean remembers(DiskEpoch epoch) {
+        return heard != null && heard.remembered().equals(epoch);
+    }
+
+    boolean hasAnswered() {
+        return heard != null;
+    }
+
+    /** Whether this witness would still know after a crash that this node has run under that id. */
+    boolean hasSavedBoot(long bootId) {
+        return heard != null && heard.isSaved() && heard.remembered().bootId() == bootId;
+    }
+
+    /** Whether the process that has answered is the one that made the mark, and has not forgotten this node. */
+    boolean hasWatchedSince(DiskEpoch epoch) {
+        return heard != null && knewEarlierBoot && heard.bootId() == epoch.bootId();
+    }
+
+    /**
+     * Returns the mark to tell the witness, which then forgets the one that it remembers. That one may be the only
+     * evidence of a rollback, so the result is {@link DiskEpoch#NONE} until this node's disk accounts for it.
+     */
+    DiskEpoch epochToTell(SavedDiskEpochs durable, long bootId) {
+        return heard != null && durable.accountsFor(heard.remembered()) ? durable.latestOf(bootId) : DiskEpoch.NONE;
+    }
+
+    boolean isDue(DiskEpoch epoch, boolean sharesPartitions, long roundTripNanos, long nowNanos) {
+        if (heard != null && (epoch.equals(DiskEpoch.NONE) || heard.remembered().equals(epoch))) {
+            return false;
+        }
+        if (sent == null || (sharesPartitions ? !epoch.equals(sent) : !epoch.isOfSameBoot(sent))) {
+            return true;
+        }
+        long waitedNanos = nowNanos - sentNanos - roundTripNanos;
+        if (heard == null) {
+            return waitedNanos >= ASK_AGAIN_NANOS;
+        }
+        boolean mayWait = !sharesPartitions && heard.remembered().isOfSameBoot(epoch);
+        return waitedNanos >= (mayWait ? TELL_OTHERS_NANOS : TELL_AGAIN_NANOS);
+    }
+
+    void sent(DiskEpoch epoch, long nowNanos) {
+        sent = epoch;
+        sentNanos = nowNanos;
+    }
+}

@@ -1,0 +1,124 @@
+package dev.gramme.protocol.controlplane.rollback;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.DiskEpochCodec;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.message.DiskEpoch;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The marks that a node keeps on its disk.
+ *
+ * @param own the last mark of each of its runs in the current generation, the oldest first
+ * @param ofMembers the latest mark of each other member
+ * @param formats the newest message format of each member when it made that mark, or an older one that it has
+ *     announced since; none in the file of version 0.6
+ */
+public record SavedDiskEpochs(
+        List<DiskEpoch> own, SortedMap<NodeId, DiskEpoch> ofMembers, SortedMap<NodeId, Integer> formats) {
+    public static final SavedDiskEpochs NONE = new SavedDiskEpochs(List.of(), new TreeMap<>(), new TreeMap<>());
+
+    /** The runs that keep their marks. A witness that remembers an even earlier one causes a needless rebuild. */
+    static final int MAX_BOOTS = 256;
+
+    private static final int FIRST_FORMAT = 1;
+    private static final int FORMAT = 2;
+
+    public SavedDiskEpochs {
+        own = List.copyOf(own);
+        ofMembers = Collections.unmodifiableSortedMap(new TreeMap<>(ofMembers));
+        formats = Collections.unmodifiableSortedMap(new TreeMap<>(formats));
+    }
+
+    /** Whether this disk has everything up to {@code mark}, or has been marked for a rebuild since. */
+    public boolean accountsFor(DiskEpoch epoch) {
+        for (int i = own.size() - 1; i >= 0; i--) {
+            if (own.get(i).covers(epoch)) {
+                return true;
+            }
+        }
+        return epoch.generation() < generation();
+    }
+
+    private long generation() {
+        return own.isEmpty() ? 1 : own.getLast().generation();
+    }
+
+    /** The latest mark if that run made it; otherwise {@link DiskEpoch#NONE}. */
+    DiskEpoch latestOf(long bootId) {
+        return !own.isEmpty() && own.getLast().bootId() == bootId ? own.getLast() : DiskEpoch.NONE;
+    }
+
+    public DiskEpoch of(NodeId member) {
+        return ofMembers.getOrDefault(member, DiskEpoch.NONE);
+    }
+
+    /** Returns a message format that the member understood when it was last heard of, if there is a mark of it. */
+    int formatOf(NodeId member) {
+        return formats.getOrDefault(member, Formats.DISK_EPOCHS);
+    }
+
+    SavedDiskEpochs withNextEpoch(long bootId) {
+        List<DiskEpoch> next = new ArrayList<>(own);
+        next.removeIf(epoch -> epoch.bootId() == bootId);
+        next.add(new DiskEpoch(generation(), bootId, latestOf(bootId).count() + 1));
+        return new SavedDiskEpochs(next.subList(Math.max(0, next.size() - MAX_BOOTS), next.size()), ofMembers, formats);
+    }
+
+    SavedDiskEpochs withGenerationAfter(DiskEpoch lost, long bootId) {
+        return new SavedDiskEpochs(List.of(new DiskEpoch(lost.generation() + 1, bootId, 1)), ofMembers, formats);
+    }
+
+    SavedDiskEpochs with(NodeId member, DiskEpoch epoch, int format) {
+        SortedMap<NodeId, DiskEpoch> next = new TreeMap<>(ofMembers);
+        next.put(member, epoch);
+        SortedMap<NodeId, Integer> nextFormats = new TreeMap<>(formats);
+        nextFormats.put(member, format);
+        return new SavedDiskEpochs(own, next, nextFormats);
+    }
+
+    SavedDiskEpochs retaining(Collection<NodeId> members) {
+        SortedMap<NodeId, DiskEpoch> next = new TreeMap<>(ofMembers);
+        next.keySet().retainAll(members);
+        SortedMap<NodeId, Integer> nextFormats = new TreeMap<>(formats);
+        nextFormats.keySet().retainAll(members);
+        return new SavedDiskEpochs(own, next, nextFormats);
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter(256).u8(FORMAT);
+        out.list(own, epoch -> DiskEpochCodec.writeEpoch(out, epoch));
+        out.count(ofMembers.size());
+        ofMembers.forEach((member, epoch) ->
+                DiskEpochCodec.writeEpoch(out.text(member.name()).u8(formatOf(member)), epoch));
+        return out.toBytes().array();
+    }
+
+    /** @throws dev.gramme.model.encoding.MalformedException if a newer version wrote the bytes */
+    public static SavedDiskEpochs decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes, 0, bytes.length);
+        int format = in.u8("the format");
+        if (format < FIRST_FORMAT || format > FORMAT) {
+            throw in.malformed("format " + format + " is not known");
+        }
+        List<DiskEpoch> own = in.list("runs", DiskEpochCodec.MIN_EPOCH_BYTES, () -> DiskEpochCodec.readEpoch(in));
+        SortedMap<NodeId, DiskEpoch> ofMembers = new TreeMap<>();
+        SortedMap<NodeId, Integer> formats = new TreeMap<>();
+        for (int left = in.items("members", DiskEpochCodec.MIN_EPOCH_BYTES); left > 0; left--) {
+            NodeId member = new NodeId(in.text("a member"));
+            if (format > FIRST_FORMAT) {
+                formats.put(member, in.u8("a member's format"));
+            }
+            ofMembers.put(member, DiskEpochCodec.readEpoch(in));
+        }
+        in.end("the marks");
+        return new SavedDiskEpochs(own, ofMembers, formats);
+    }
+}

@@ -1,0 +1,284 @@
+package dev.gramme.protocol.deletion;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.InternalClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out one {@link BackgroundDelete} at this node. The progress is stored in a job record, so that another node
+ * can take over. Two chains of callbacks run side by side. One lists a page of keys, deletes the versions from before
+ * the delete began, and goes on with the next page, partition by partition. The other {@linkplain #save saves} the
+ * progress regularly, and stops the run if the stored record overrides it, because the delete was cancelled or another
+ * node has taken over.
+ */
+final class DeleteJob {
+    /**
+     * Tombstones are dated this long before the delete began, so that under last-write-wins they lose against later
+     * writes. A coordinator normally moves the time of a put past the versions that it holds, but not if the put is
+     * this old: see {@code VersionMinter}.
+     */
+    private static final long LATE_MILLIS = 1_000;
+
+    /**
+     * The oldest date of a tombstone. Backups rely on dates that are accurate to the hour, clocks included ({@link
+     * dev.gramme.model.version.PurgeFence}).
+     */
+    private static final long MAX_AGE_MILLIS = TimeUnit.MINUTES.toMillis(30);
+
+    private final NodeId self;
+    private final int partitions;
+    private final DeletionSettings settings;
+    private final InternalClient client;
+    private final DeleteJobStore jobStore;
+    private final BackgroundBudget budget;
+    /** The progress so far. Both chains replace it, and the stored record lags behind it until the next save. */
+    private BackgroundDelete delete;
+
+    private int inFlight;
+    /** Why a delete of the current page has failed; empty if none has. */
+    private String failure = "";
+    /** Whether deleting has started, which it does after the first successful save. */
+    private boolean isDeleting;
+
+    private boolean isStopped;
+
+    /** @param partitions Q, the number of partitions of the ring */
+    DeleteJob(
+            NodeId self,
+            int partitions,
+            DeletionSettings settings,
+            InternalClient client,
+            DeleteJobStore jobStore,
+            BackgroundBudget budget,
+            BackgroundDelete delete) {
+        this.self = self;
+        this.partitions = partitions;
+        this.settings = settings;
+        this.client = client;
+        this.jobStore = jobStore;
+        this.budget = budget;
+        this.delete = delete;
+    }
+
+    BackgroundDelete delete() {
+        return delete;
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    private void listNext(Now now) {
+        if (isStopped || delete.isOver()) {
+            return;
+        }
+        if (!budget.isOpen(now.nanos())) {
+            client.after(BackgroundBudget.RETRY_MILLIS, this::listNext);
+            return;
+        }
+        int keys = budget.sliceBytes(settings.keysAtOnce() * BackgroundBudget.KEY_COST_BYTES)
+                / BackgroundBudget.KEY_COST_BYTES;
+        // N may change during a delete, so the coordinator computes the R of each page.
+        RequestOptions strict = RequestOptions.STRICT.withTimeoutMillis(settings.requestMillis());
+        client.list(
+                new ListCommand.Keys(delete.partition(), delete.left(), Math.max(1, keys), true, strict), this::listed);
+    }
+
+    private void listed(ListOutcome outcome, Now now) {
+        switch (outcome) {
+            case ListOutcome.Keys page -> deleteAll(page, now);
+            case ListOutcome.Failed failed -> tryAgain(failed.detail());
+            case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
+            case ListOutcome.Survey other -> throw new IllegalStateException("not a page of keys: " + other);
+            case ListOutcome.Dots other -> throw new IllegalStateException("not a page of keys: " + other);
+        }
+    }
+
+    private void deleteAll(ListOutcome.Keys page, Now now) {
+        if (isStopped) {
+            return;
+        }
+        List<PutCommand> deletes = new ArrayList<>(page.entries().size());
+        long bytes = BackgroundBudget.KEY_COST_BYTES;
+        for (ListOutcome.Entry entry : page.entries()) {
+            GetOutcome.Read found = entry.value();
+            PutCommand command = found == null ? null : deleteOf(entry.name(), found, now);
+            if (found != null && command != null) {
+                deletes.add(command);
+                bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(found.versions());
+            }
+        }
+        budget.used(bytes, now.nanos());
+        inFlight = deletes.size();
+        failure = "";
+        deletes.forEach(command -> client.put(command, (outcome, at) -> deleted(outcome, page.last(), at)));
+        if (deletes.isEmpty()) {
+            goOnBehind(page.last(), now);
+        }
+    }
+
+    /** Returns the delete of all versions from before the beginning; null if the key has no value of that time. */
+    private @Nullable PutCommand deleteOf(FullName name, GetOutcome.Read found, Now now) {
+        VersionSet versions = found.versions();
+        // A delete that empties a deleted table removes every version. Such a table has no later writes to spare, but a
+        // wrong clock can make an earlier write look like one.
+        List<Version> earlier = TableBuckets.isIdOfEmptying(delete.id())
+                ? versions.siblings()
+                : versions.siblings().stream().filter(delete.began()::isAfter).toList();
+        if (earlier.stream().allMatch(version -> version.content().tombstone())) {
+            return null;
+        }
+        boolean isAll = earlier.size() == versions.siblings().size();
+        CausalContext seen = isAll ? versions.context() : DeleteJobStore.contextOf(earlier);
+        // Every node that repeats this delete computes the same idempotency key.
+        Bytes idempotencyKey = DeleteJobStore.idempotencyKey(delete.id(), Bytes.EMPTY, seen);
+        RequestOptions options = RequestOptions.DEFAULT
+                .withTimeoutMillis(settings.requestMillis())
+                .withPreferred(found.fastest());
+        PutCommand command = new PutCommand(
+                        Key.of(delete.range().bucket(), name, partitions),
+                        seen,
+                        DeleteJobStore.latestTime(earlier),
+                        Content.delete().withIdempotencyKey(idempotencyKey),
+                        options)
+                .withRequestTime(HybridLogicalClock.firstOf(dateOfTombstones(now)), 0);
+        // A change of a document must know what it replaces, so its delete carries the state that was read.
+        boolean isDocument = found.replicaState().siblings().stream()
+                .anyMatch(version -> version.content().isOfDocument());
+        return isDocument ? command.withFound(found) : command;
+    }
+
+    /**
+     * Returns a time just before the delete began, but at most {@link #MAX_AGE_MILLIS} ago. Under last-write-wins, a
+     * tombstone with the present time would beat a later write that the listing has not found.
+     */
+    private long dateOfTombstones(Now now) {
+        return Math.max(delete.began().wallMillis() - LATE_MILLIS, now.confirmedMillis() - MAX_AGE_MILLIS);
+    }
+
+    private void deleted(PutOutcome outcome, @Nullable FullName last, Now now) {
+        switch (outcome) {
+            case PutOutcome.Written written -> delete = delete.withOneMore();
+            // A key of a strong bucket was written since it was listed, so it is spared.
+            case PutOutcome.Failed failed when failed.failure() == Failure.CONDITION_FAILED -> {}
+            case PutOutcome.Failed failed -> failure = failed.detail();
+            case PutOutcome.Indeterminate unknown ->
+                failure = "only " + unknown.acks() + " of " + unknown.needed() + " nodes have confirmed a delete";
+        }
+        inFlight--;
+        if (inFlight > 0 || isStopped) {
+            return;
+        }
+        if (failure.isEmpty()) {
+            goOnBehind(last, now);
+        } else {
+            tryAgain(failure);
+        }
+    }
+
+    /** @param last the last key that is done; null at the end of the partition */
+    private void goOnBehind(@Nullable FullName last, Now now) {
+        delete = last == null ? delete.inNextPartition() : delete.behind(last);
+        if (delete.partition() == delete.range().endPartition(partitions)) {
+            delete = delete.over(BackgroundDelete.State.DONE);
+        }
+        listNext(now);
+    }
+
+    /** Lists the same keys again after a while, without those that were deleted. */
+    private void tryAgain(String problem) {
+        delete = delete.waitingBecause(problem);
+        client.after(settings.retryMillis(), this::listNext);
+    }
+
+    /** Saves the record, now and from now on, and begins to delete unless another record takes precedence. */
+    void save(Now now) {
+        if (isStopped) {
+            return;
+        }
+        jobStore.read(
+                (entries, at) -> {
+                    DeleteJobStore.Entry known = entries.get(delete.id());
+                    if (known != null && known.delete().overrides(delete)) {
+                        delete = known.delete();
+                        stop();
+                    } else {
+                        saveUnlessOver(known == null ? List.of() : List.of(known));
+                    }
+                },
+                failed -> saveLater());
+    }
+
+    /**
+     * Saves the record, unless the delete has ended elsewhere. Its lasting record shows that.
+     *
+     * @param known the stored record that the new one replaces; empty if there is none
+     */
+    private void saveUnlessOver(List<DeleteJobStore.Entry> known) {
+        jobStore.readLasting(
+                delete.id(),
+                (over, at) -> {
+                    if (over != null) {
+                        // The delete has ended elsewhere, but the list of records no longer shows that, or not yet.
+                        // Stop, and put the final record into the list. If this write fails, a later run repeats it.
+                        delete = over.savedBy(self);
+                        stop();
+                        jobStore.write(delete, known, (outcome, later) -> {});
+                    } else if (!isStopped) {
+                        save(known);
+                    }
+                },
+                failed -> saveLater());
+    }
+
+    private void save(List<DeleteJobStore.Entry> known) {
+        delete = delete.savedBy(self);
+        if (delete.isOver()) {
+            jobStore.writeOver(delete, known, (outcome, now) -> {
+                if (outcome instanceof PutOutcome.Written) {
+                    stop();
+                } else {
+                    saveLater();
+                }
+            });
+            return;
+        }
+        jobStore.write(delete, known, (outcome, now) -> {
+            if (outcome instanceof PutOutcome.Written && !isDeleting) {
+                isDeleting = true;
+                listNext(now);
+            }
+            saveLater();
+        });
+    }
+
+    private void saveLater() {
+        client.after(settings.saveMillis(), this::save);
+    }
+}

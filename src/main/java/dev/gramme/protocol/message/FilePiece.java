@@ -1,0 +1,41 @@
+package dev.gramme.protocol.message;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
+import java.util.List;
+
+/**
+ * One piece of a bulk copy, in answer to a {@link FileRequest}. Since wire format 15.
+ *
+ * <p>Data from before a purge could bring deleted values back, so each piece says how recent it is.
+ *
+ * @param status {@link ReplicaStatus#INCOMPLETE} if the answering node may have lost part of the partition, or has too
+ *     little of it for a bulk copy to pay off
+ * @param transferId identifies the copy; the next request repeats it
+ * @param parts the data, opaque here, as version 15 of the on-disk format encodes it
+ * @param next the position of the following piece; empty if this is the last one
+ * @param fence the fence under which the data was read
+ * @param purgedFence the fence of the last purge of the answering node
+ */
+public record FilePiece(
+        long id,
+        ReplicaStatus status,
+        long transferId,
+        List<Bytes> parts,
+        Bytes next,
+        PurgeFence fence,
+        PurgeFence purgedFence)
+        implements Message.KeyReply {
+    public FilePiece {
+        parts = List.copyOf(parts);
+    }
+
+    public static FilePiece refusal(FileRequest request, ReplicaStatus status, PurgeFence purgedFence) {
+        return new FilePiece(
+                request.id(), status, request.transferId(), List.of(), Bytes.EMPTY, PurgeFence.NONE, purgedFence);
+    }
+
+    public int sizeBytes() {
+        return parts.stream().mapToInt(Bytes::size).sum();
+    }
+}

@@ -1,0 +1,36 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Invariants;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers which dots this replica has minted since the process started. Counters only rise, so it is enough to keep
+ * each actor's first counter of this run.
+ *
+ * <p>A node may learn that its disk was restored to a time before a purge of tombstones. It must then set its data
+ * aside, which could bring deleted values back. It may keep the versions with these dots, because they can't stem from
+ * the old disk.
+ */
+final class CurrentBootDots {
+    private final SortedMap<Long, Long> firstCounters = new TreeMap<>();
+    private final MintedKeys keys = new MintedKeys();
+    private @Nullable Dot last;
+
+    void minted(Dot dot) {
+        Invariants.check(last == null || last.actor() != dot.actor() || last.compareTo(dot) < 0, "counters only rise");
+        last = dot;
+        firstCounters.putIfAbsent(dot.actor(), dot.counter());
+    }
+
+    boolean contains(Dot dot) {
+        Long first = firstCounters.get(dot.actor());
+        return first != null && dot.counter() >= first;
+    }
+
+    MintedKeys keys() {
+        return keys;
+    }
+}

@@ -1,0 +1,68 @@
+package dev.gramme.storage.directory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Identifies the file {@code closed}, which a clean shutdown leaves, so that the next start can tell it from a copy.
+ * All parts are empty if there is no such file, or if the file system does not know them; then the mark matches none.
+ *
+ * @param inode the file's inode
+ * @param changed when the inode last changed, in nanoseconds
+ * @param born when the file was created, in nanoseconds
+ */
+record CleanShutdownMarker(String inode, String changed, String born) {
+    private static final String SEPARATOR = "@";
+    private static final CleanShutdownMarker NONE = new CleanShutdownMarker("", "", "");
+
+    static CleanShutdownMarker of(Path file) throws IOException {
+        if (!Disk.exists(file)) {
+            return NONE;
+        }
+        try {
+            return new CleanShutdownMarker(
+                    String.valueOf(Files.getAttribute(file, "unix:ino")),
+                    nanos(Files.getAttribute(file, "unix:ctime")),
+                    // Where the JVM can't tell birth times, this is the time of the last write, which a program can
+                    // set.
+                    nanos(Files.getAttribute(file, "creationTime")));
+        } catch (UnsupportedOperationException | IllegalArgumentException notUnix) {
+            return NONE;
+        }
+    }
+
+    private static String nanos(Object time) {
+        return time instanceof FileTime fileTime
+                ? String.valueOf(fileTime.to(TimeUnit.NANOSECONDS))
+                : String.valueOf(time);
+    }
+
+    /** This mark as the file {@code identity} keeps it; empty if it can match none. */
+    String text() {
+        return inode.isEmpty() ? "" : String.join(SEPARATOR, inode, changed, born);
+    }
+
+    /** Returns the age of a file that exists. */
+    long microsUntil(Instant now) {
+        return ChronoUnit.MICROS.between(Instant.EPOCH.plusNanos(Long.parseLong(changed)), now);
+    }
+
+    /** Whether nothing has happened to the file since {@code saved} was made of it. */
+    boolean matches(String saved) {
+        List<String> parts = List.of(saved.split(SEPARATOR, -1));
+        return !inode.isEmpty() && parts.size() == 3 && inode.equals(parts.get(0)) && changed.equals(parts.get(1));
+    }
+
+    /** Whether {@code saved} was made of this file, though its owner or its permissions may have changed since. */
+    boolean isSameFile(String saved) {
+        List<String> parts = List.of(saved.split(SEPARATOR, -1));
+        return matches(saved)
+                || (!inode.isEmpty() && parts.size() == 3 && inode.equals(parts.get(0)) && born.equals(parts.get(2)));
+    }
+}

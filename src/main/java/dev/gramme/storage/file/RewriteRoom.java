@@ -1,0 +1,31 @@
+package dev.gramme.storage.file;
+
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/** The disk space that a copy in progress has taken, and will still take. Thread-safe. */
+public final class RewriteRoom {
+    public record Use(long writtenBytes, long leftBytes) {}
+
+    private record Rewrite(Path path, long expectedBytes) {}
+
+    private volatile @Nullable Rewrite running;
+
+    /** {@link #release} must follow, before the copy is renamed. */
+    public void reserve(Path copy, long expectedBytes) {
+        running = new Rewrite(copy, expectedBytes);
+    }
+
+    public void release() {
+        running = null;
+    }
+
+    public Use measure() {
+        Rewrite rewrite = running;
+        if (rewrite == null) {
+            return new Use(0, 0);
+        }
+        long written = rewrite.path.toFile().length();
+        return new Use(written, Math.max(0, rewrite.expectedBytes - written));
+    }
+}

@@ -1,0 +1,53 @@
+package dev.gramme.storage.file;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+
+/**
+ * The conventions for the copies by which data files are compacted. MVStore never changes a page in place, so a file
+ * accumulates obsolete pages, which a copy leaves out.
+ */
+public final class StoreRewrite {
+    /** The suffix of a copy's file name. A start deletes those that a crash has left. */
+    public static final String SUFFIX = ".new";
+
+    /** The versions of an unfinished copy are negative, so that none can be mistaken for a version of the original. */
+    public static final StateFile.FileVersion UNFINISHED = new StateFile.FileVersion(Integer.MIN_VALUE, 0, 0);
+
+    /** Freeing less is not worth an fsync. */
+    private static final int LEAST_FREED_BYTES = 64 << 10;
+
+    private StoreRewrite() {}
+
+    /** The path for a copy of {@code file}. */
+    public static Path of(Path file) {
+        return file.resolveSibling(file.getFileName() + SUFFIX);
+    }
+
+    /** Whether a file is {@code times} as large as its live data, and a copy frees enough. */
+    public static boolean isWorthwhile(long bytes, long neededBytes, double times) {
+        return bytes > times * neededBytes && bytes - neededBytes >= LEAST_FREED_BYTES;
+    }
+
+    /** Lets a copy continue, part by part. */
+    @FunctionalInterface
+    public interface Pace {
+        /**
+         * Called after each part.
+         *
+         * @param bytes of the part
+         * @return whether to continue
+         */
+        boolean goesOn(long bytes);
+    }
+
+    /**
+     * Keeps the file system from freeing the blocks of a replaced file until the result is closed. Freeing them takes
+     * longer for a larger file, so it must not happen under a lock.
+     */
+    public static Closeable holdBlocks(Path file) throws IOException {
+        return FileChannel.open(file);
+    }
+}

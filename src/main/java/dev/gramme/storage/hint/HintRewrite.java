@@ -1,0 +1,141 @@
+package dev.gramme.storage.hint;
+
+import dev.gramme.model.version.Invariants;
+import dev.gramme.storage.StorageContext;
+import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateCursor;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StoreRewrite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A copy of the hint file that is being written, part by part in the order of the keys. Checkpoints go on between the
+ * parts, and also apply their changes to the keys that the copy has passed. So the copy has nothing to catch up with
+ * at its end. The lock of the {@link HintFile} guards it.
+ */
+final class HintRewrite implements AutoCloseable {
+    private static final int PART_BYTES = 1 << 20;
+    /**
+     * A part is larger by this many times what checkpoints have written since the last one. So however busy they are,
+     * they add only a fraction of the live data to the original before the copy ends.
+     */
+    private static final int COPIED_PER_WRITTEN = 3;
+
+    private final StateFile original;
+    private final Path path;
+    private final StateFile copy;
+
+    /** The lowest key that is not copied yet; null when all are. */
+    private byte @Nullable [] next = {};
+
+    /** A failure to follow a checkpoint, which must fail only the copy. */
+    private @Nullable Throwable failure;
+
+    private long writtenToOriginal;
+
+    HintRewrite(StateFile original, StorageContext context) throws IOException {
+        this.original = original;
+        this.writtenToOriginal = original.writtenBytes();
+        this.path = StoreRewrite.of(original.file());
+        // An earlier attempt may have left this file, and MVStore would open it and add to it.
+        Files.deleteIfExists(path);
+        this.copy = StateFile.open(
+                path,
+                context.disk().storeName(path),
+                StateFile.FileVersion.UNKNOWN,
+                0,
+                HintFile.ROWS,
+                context.buffers());
+        copy.countOnFrom(StoreRewrite.UNFINISHED);
+    }
+
+    Path path() {
+        return path;
+    }
+
+    boolean isComplete() {
+        return next == null;
+    }
+
+    /** Copies and fsyncs the next part. Returns its size. */
+    long copyPart() throws IOException {
+        if (failure != null) {
+            throw new IOException("a checkpoint could not write to " + path + ": " + failure, failure);
+        }
+        long dueBytes = PART_BYTES + COPIED_PER_WRITTEN * (original.writtenBytes() - writtenToOriginal);
+        writtenToOriginal = original.writtenBytes();
+        long bytes = 0;
+        while (bytes < dueBytes && !isComplete()) {
+            bytes += copyAndCommit();
+        }
+        return bytes;
+    }
+
+    private long copyAndCommit() {
+        long bytes = 0;
+        StateCursor hints = original.cursor(Objects.requireNonNull(next));
+        for (next = hints.next(); next != null && bytes < PART_BYTES; next = hints.next()) {
+            MemtableEntry hint = MemtableEntry.of(hints.state());
+            if (hint.digest() != hints.digest()) {
+                throw new BrokenFileException(
+                        original.file(),
+                        "has a state that does not match its digest at key " + StateFormat.fingerprint(next));
+            }
+            copy.put(next, hint);
+            bytes += next.length + hint.bytes().length;
+        }
+        commit();
+        return bytes;
+    }
+
+    /** Repeats a change of the original, if the copy has passed that key already. {@link #committed} must follow. */
+    void changed(byte[] key, MemtableEntry hint) {
+        if (next != null && Arrays.compareUnsigned(key, next) < 0) {
+            follow(() -> copy.put(key, hint));
+        }
+    }
+
+    void committed() {
+        follow(this::commit);
+    }
+
+    private void follow(Runnable change) {
+        try {
+            if (failure == null) {
+                change.run();
+            }
+        } catch (RuntimeException | OutOfMemoryError failed) {
+            failure = failed;
+        }
+    }
+
+    private void commit() {
+        copy.sealLargeStates();
+        copy.commit();
+    }
+
+    /** Fsyncs and closes the complete copy. Returns its version, which is later than that of the original. */
+    StateFile.FileVersion finish() {
+        StateFile.FileVersion last = original.fileVersion();
+        Invariants.check(copy.fileVersion().rows() == last.rows(), "a copy of the hints has all of them");
+        copy.countOnFrom(last);
+        StateFile.FileVersion copied = copy.commit();
+        copy.pointHeaderAtLastCommit();
+        copy.abandon();
+        return copied;
+    }
+
+    /** Deletes the copy, unless it has replaced the original. */
+    @Override
+    public void close() throws IOException {
+        copy.abandon();
+        Files.deleteIfExists(path);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.gramme.storage.log;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.codec.StateDeltas;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.storage.file.MemtableEntry;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One atomic entry of the commit log: mutations that become durable together. A large state may come with a
+ * <em>delta</em>, its difference from the key's previous state (the <em>base</em>), which is then logged in its place.
+ *
+ * @param states one for each {@link Mutation.SetState}, in order; encoded once for the memtable, the cache and the log
+ */
+public record LogEntry(List<Mutation> mutations, List<MemtableEntry> states) {
+    public static LogEntry of(List<Mutation> mutations) {
+        List<MemtableEntry> states = new ArrayList<>(mutations.size());
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.SetState set) {
+                states.add(MemtableEntry.sharing(set.state()));
+            }
+        }
+        return new LogEntry(mutations, states);
+    }
+
+    public boolean hasDeltas() {
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.SetState set && set.delta() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the record with whole states in place of deltas. */
+    public LogEntry whole() {
+        List<Mutation> whole = mutations.stream()
+                .map(each -> each instanceof Mutation.SetState set
+                        ? new Mutation.SetState(set.partition(), set.key(), set.state())
+                        : each)
+                .toList();
+        return new LogEntry(whole, states);
+    }
+
+    /** The keys whose new states may become the base of a delta. */
+    List<Key> bases() {
+        List<Key> keys = new ArrayList<>(0);
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.SetState set && StateDeltas.isLarge(set.state())) {
+                keys.add(set.key());
+            }
+        }
+        return keys;
+    }
+}

@@ -1,9 +1,0 @@
-package dev.gramme.storage.run;
-
-/**
- * Adjacent runs of similar size that are due for a merge: see {@link MergePolicy}.
- *
- * @param runs 0 if no tier is full
- * @param depth how many of them cover the same token, on average
- */
-public record Tier(int runs, int depth, long bytes) {}

@@ -1,0 +1,325 @@
+package dev.gramme.storage.sstable;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.replica.StateTraits;
+import dev.gramme.storage.file.FilterCache;
+import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateFormat;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.h2.mvstore.Cursor;
+import org.h2.mvstore.RootReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sorted run of a partition's file. It is an MVStore map of its own, whose values are called <em>pages</em>: the
+ * compressed {@linkplain Block blocks} of entries, each under the lowest key of its range, then the Bloom filters, the
+ * {@link DigestPages}, the {@link ParentFilters}, the {@link SstableSummary}, and the {@linkplain #endOfStretch stretches}.
+ * {@link SstableWriter} writes it once, and it never changes.
+ *
+ * <p>No block spans two sections, and each block names the start of the next, so a missing block makes a read fail.
+ */
+final class BlockSstable implements Sstable {
+    static final String MAP_PREFIX = "run-";
+    /** Above the keys of all sections. */
+    static final byte[] END_OF_BLOCKS = {0x7E};
+
+    static final byte[] SUMMARY = {0x7F};
+
+    /** The page of the {@link StateTraits}, which only large runs have. It follows the {@link ParentFilters}. */
+    static final byte[] TRAITS = {END_OF_BLOCKS[0], (byte) 0xFF, (byte) 0xFF};
+
+    private static final int MAX_EMPTY_PREFIXES = 8;
+    private static final int MAX_EMPTY_PREFIX_BYTES = 256;
+
+    private final StateFile store;
+    private final long id;
+    /** A merge empties the map while older snapshots still read from this root. */
+    private final RootReference<byte[], byte[]> root;
+
+    private final SstableSummary summary;
+    private final FilterCache cache;
+    /** By filter, its handle in the cache; 0 if it was never loaded. Each filter covers one range of tokens. */
+    private final AtomicLongArray filterHandles;
+    /** By cause, from the first search that finds the run due. */
+    private final Map<Integer, Deadlines.Slices> slices = new ConcurrentHashMap<>();
+    /** Null until a page of records needs them. */
+    private volatile @Nullable ParentFilters parents;
+    /** The newest first. Threads may overwrite each other's additions, which only costs a read. */
+    private volatile List<byte[]> emptyPrefixes = List.of();
+
+    /** @param filterHandles of those first filters that are in the cache already */
+    BlockSstable(StateFile store, long id, FilterCache cache, long... filterHandles) {
+        this.store = store;
+        this.id = id;
+        this.cache = cache;
+        this.root = store.pagedMap(mapName(id)).flushAndGetRoot();
+        this.summary = SstableSummary.decode(page(SUMMARY));
+        this.filterHandles = new AtomicLongArray(Arrays.copyOf(filterHandles, summary.filterStarts().length));
+    }
+
+    static String mapName(long id) {
+        return MAP_PREFIX + id;
+    }
+
+    static byte[] keyOfFilter(int filter) {
+        return ByteBuffer.allocate(1 + Integer.BYTES)
+                .put(END_OF_BLOCKS)
+                .putInt(filter)
+                .array();
+    }
+
+    /** The page of a stretch is named after its last key, and holds its first key. */
+    static byte[] keyOfStretch(byte[] last) {
+        return ByteBuffer.allocate(1 + last.length).put(SUMMARY).put(last).array();
+    }
+
+    long id() {
+        return id;
+    }
+
+    SstableSummary summary() {
+        return summary;
+    }
+
+    @Nullable
+    StateTraits traits() {
+        return store.checked(() -> Optional.ofNullable(root.root.map.get(root.root, TRAITS))
+                        .map(page -> StateTraits.decode(Bytes.of(page))))
+                .orElse(null);
+    }
+
+    @Override
+    public boolean has(Section section) {
+        return (summary.sections() & 1 << section.ordinal()) != 0;
+    }
+
+    @Override
+    public boolean mayBeDue(int cause, long wallMillis) {
+        Long earliest = summary.earliest().get(Deadlines.groupOf(cause));
+        return earliest != null && earliest <= wallMillis;
+    }
+
+    @Override
+    public Deadlines.Slices slices(int cause) {
+        return slices.computeIfAbsent(cause, first -> new Deadlines.Slices(summary));
+    }
+
+    /** Never reads the file. */
+    FilterCache.Answer askCachedFilter(long token) {
+        int filter = summary.filterOf(token);
+        return filter < 0 ? FilterCache.Answer.ABSENT : cache.ask(filterHandles.get(filter), token);
+    }
+
+    @Override
+    public boolean mayContain(long token) {
+        int filter = summary.filterOf(token);
+        return filter >= 0 && cache.askOrLoad(filterHandles, filter, token, () -> page(keyOfFilter(filter)));
+    }
+
+    @Override
+    public boolean mayHaveRecordsOf(byte[] parent) {
+        if (!has(Section.RECORDS)) {
+            return false;
+        }
+        ParentFilters filters = parents;
+        if (filters == null) {
+            filters = store.checked(
+                    () -> new ParentFilters(root.root.map.get(root.root, ParentFilters.STARTS), cache, this::page));
+            parents = filters;
+        }
+        return filters.mayContain(Bytes.of(Section.RECORDS.key(parent)));
+    }
+
+    @Override
+    public boolean isKnownEmpty(byte[] prefix) {
+        for (byte[] empty : emptyPrefixes) {
+            if (IndexKeys.startsWith(prefix, empty)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void noteEmpty(byte[] prefix) {
+        if (prefix.length <= MAX_EMPTY_PREFIX_BYTES) {
+            emptyPrefixes = Stream.concat(Stream.of(prefix), emptyPrefixes.stream())
+                    .limit(MAX_EMPTY_PREFIXES)
+                    .toList();
+        }
+    }
+
+    private byte[] page(byte[] key) {
+        return store.checked(() -> {
+            byte[] page = root.root.map.get(root.root, key);
+            if (page == null) {
+                throw lacks(key);
+            }
+            return page;
+        });
+    }
+
+    private IllegalStateException lacks(byte[] key) {
+        return new IllegalStateException("run " + id + " lacks its page for key " + StateFormat.fingerprint(key));
+    }
+
+    @Override
+    public @Nullable SstableEntry find(byte[] key) {
+        return has(Section.of(key)) ? find(key, blockOf(key)) : null;
+    }
+
+    /** @param lastBlocks the block that each run has read last, which is used again if it covers the key */
+    @Nullable
+    SstableEntry find(byte[] key, Map<Sstable, Block> lastBlocks) {
+        if (!has(Section.of(key))) {
+            return null;
+        }
+        Block last = lastBlocks.get(this);
+        Block block = last != null && last.covers(key) ? last : blockOf(key);
+        lastBlocks.put(this, block);
+        return find(key, block);
+    }
+
+    private static @Nullable SstableEntry find(byte[] key, Block block) {
+        SstableEntry entry = block.from(key).next();
+        return entry != null && Arrays.equals(entry.key(), key) ? entry : null;
+    }
+
+    @Override
+    public byte[] endOfStretch(byte[] key, boolean backwards) {
+        Cursor<byte[], byte[]> stretches = pages(keyOfStretch(key), false);
+        return store.checked(() -> {
+            byte[] page = stretches.hasNext() ? stretches.next() : null;
+            if (page == null || Arrays.compareUnsigned(stretches.getValue(), key) > 0) {
+                return key;
+            }
+            return backwards ? stretches.getValue() : Arrays.copyOfRange(page, 1, page.length);
+        });
+    }
+
+    void readListingAids() {
+        Cursor<byte[], byte[]> rest = pages(ParentFilters.STARTS, false);
+        while (store.checked(rest::hasNext)) {
+            rest.next();
+        }
+    }
+
+    /** Writes this run to another file, page by page as it is stored. It counts there once a manifest lists it. */
+    BlockSstable copyTo(PartitionFile target, Progress progress) {
+        long copyId = target.newSstableId();
+        PendingPages copied = new PendingPages(target, mapName(copyId), map -> {});
+        Cursor<byte[], byte[]> all = pages(null, false);
+        while (store.checked(all::hasNext)) {
+            copied.add(all.next(), all.getValue());
+            progress.advance(all.getValue().length);
+        }
+        copied.commit();
+        return new BlockSstable(target.store(), copyId, target.filters());
+    }
+
+    private Block blockOf(byte[] key) {
+        return nextBlock(pages(key, /* backwards= */ true), key, block -> block.covers(key));
+    }
+
+    /** @param from null for all pages */
+    Cursor<byte[], byte[]> pages(byte @Nullable [] from, boolean backwards) {
+        return store.checked(() -> new Cursor<>(root, from, null, backwards));
+    }
+
+    private Block nextBlock(Cursor<byte[], byte[]> pages, byte[] key, Predicate<Block> isExpected) {
+        return store.checked(() -> {
+            byte[] start = pages.hasNext() ? pages.next() : END_OF_BLOCKS;
+            // The first byte of a key is its section. A block of another section means that the wanted one is missing.
+            Block block = start[0] == key[0] ? new Block(start, pages.getValue()) : null;
+            if (block == null || !isExpected.test(block)) {
+                throw lacks(key);
+            }
+            return block;
+        });
+    }
+
+    @Override
+    public EntryCursor cursor(byte[] from, boolean backwards) {
+        if (!has(Section.of(from))) {
+            return EntryCursor.EMPTY;
+        }
+        return backwards ? new Backwards(from) : new Forwards(from);
+    }
+
+    @Override
+    public EntryCursor digests(byte[] from) {
+        return hasDigestPages() ? new DigestPages(store, this, from).entries() : cursor(from, false);
+    }
+
+    @Override
+    public EntryCursor statesWithDigestCheck(byte[] from) {
+        return hasDigestPages() ? new DigestPages(store, this, from).checkedStates() : cursor(from, false);
+    }
+
+    private boolean hasDigestPages() {
+        return (summary.sections() & SstableSummary.DIGEST_PAGES) != 0;
+    }
+
+    /** Returns the block of the entry that an ascending {@link #cursor} has returned last. */
+    static Block currentBlock(EntryCursor cursor) {
+        return ((Forwards) cursor).block;
+    }
+
+    private final class Forwards implements EntryCursor {
+        private Block block;
+        private EntryCursor entries;
+        private @Nullable Cursor<byte[], byte[]> following;
+
+        Forwards(byte[] from) {
+            block = blockOf(from);
+            entries = block.from(from);
+        }
+
+        @Override
+        public @Nullable SstableEntry next() {
+            SstableEntry next = entries.next();
+            byte[] end = block.end();
+            // If the following block begins with another first byte, this was the last block of the section.
+            if (next != null || end[0] != block.start()[0]) {
+                return next;
+            }
+            following = following == null ? pages(end, false) : following;
+            block = nextBlock(following, end, found -> Arrays.equals(found.start(), end));
+            entries = block.from(end);
+            return entries.next();
+        }
+    }
+
+    private final class Backwards implements EntryCursor {
+        private final Cursor<byte[], byte[]> preceding;
+        private Block block;
+        private EntryCursor entries;
+
+        Backwards(byte[] from) {
+            preceding = pages(from, true);
+            block = nextBlock(preceding, from, found -> found.covers(from));
+            entries = block.below(from);
+        }
+
+        @Override
+        public @Nullable SstableEntry next() {
+            SstableEntry next = entries.next();
+            byte[] start = block.start();
+            if (next != null || Arrays.equals(start, Section.of(start).start())) {
+                return next;
+            }
+            block = nextBlock(preceding, start, found -> Arrays.equals(found.end(), start));
+            entries = block.below(start);
+            return entries.next();
+        }
+    }
+}

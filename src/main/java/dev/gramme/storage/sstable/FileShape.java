@@ -1,0 +1,17 @@
+package dev.gramme.storage.sstable;
+
+/**
+ * The figures by which a partition's file is chosen for a merge or a copy.
+ *
+ * @param neededBytes the estimated size of a copy
+ * @param valueBytes the part of that which large values take
+ * @param sstables how many the file has
+ * @param dueSstables how many runs the next merge takes; 0 if none is due
+ * @param dueDepth how many of those runs cover the same token, on average
+ * @param dueBytes the size of those runs
+ * @param isOld whether the file still has the B-tree of an earlier release
+ */
+public record FileShape(
+        long neededBytes, long valueBytes, int sstables, int dueSstables, int dueDepth, long dueBytes, boolean isOld) {
+    public static final FileShape UNKNOWN = new FileShape(0, 0, 0, 0, 0, 0, false);
+}

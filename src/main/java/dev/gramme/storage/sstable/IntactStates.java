@@ -1,0 +1,193 @@
+package dev.gramme.storage.sstable;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Token;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateKeys;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the states that can be salvaged from a partition's damaged file. It walks over all runs in token order, and
+ * skips their unreadable parts. It leaves out each key that such a part of a newer run may have, because the older
+ * state may have been overwritten or deleted there.
+ *
+ * <p>The leaves of the partition's Merkle tree serve only as positions here: each is an equal range of tokens.
+ */
+public final class IntactStates {
+    private final Snapshot file;
+    private final int partition;
+    private final int partitions;
+    private final List<ReadableEntries> sources;
+    private final MergingCursor merged;
+    private boolean hasDamagedStates;
+    private boolean hasForeignKeys;
+
+    /** @param partitions Q */
+    public IntactStates(Snapshot file, int partition, int partitions) {
+        this.file = file;
+        this.partition = partition;
+        this.partitions = partitions;
+        this.sources = file.sstables().stream().map(ReadableEntries::new).toList();
+        this.merged = new MergingCursor(List.copyOf(sources), false);
+    }
+
+    /** Returns the state of one key as a salvage would: empty if the key may lie in the damage. */
+    public static VersionSet read(Snapshot file, byte[] rowKey) {
+        try {
+            for (Sstable sstable : file.sstables()) {
+                if (mayContain(sstable, rowKey) && sstable.find(Section.keyOfState(rowKey)) instanceof SstableEntry newest) {
+                    return file.state(newest);
+                }
+            }
+        } catch (StoreBrokenException broken) {
+            if (StoreFailure.of(broken) != StoreFailure.DAMAGED) {
+                throw broken;
+            }
+        }
+        return VersionSet.EMPTY;
+    }
+
+    private static boolean mayContain(Sstable sstable, byte[] rowKey) {
+        try {
+            return sstable.mayContain(StateKeys.token(rowKey));
+        } catch (StoreBrokenException brokenFilter) {
+            // The Bloom filter can't be read, but the key's block may be intact. Search the run.
+            return true;
+        }
+    }
+
+    /** Passes the next key to {@code intact} if its state is intact. Returns false at the end. */
+    public boolean next(BiConsumer<byte[], MemtableEntry> intact) {
+        SstableEntry entry = merged.next();
+        if (entry != null && newestState(entry) instanceof MemtableEntry state) {
+            intact.accept(entry.name(), state);
+        }
+        return entry != null;
+    }
+
+    /** Whether keys may have been left out so far because of damage. */
+    public boolean hasMetDamage() {
+        return hasDamagedStates || sources.stream().anyMatch(source -> source.hasSkipped);
+    }
+
+    /** Whether the file has readable keys of another partition, before this one or among those passed so far. */
+    public boolean hasForeignKeys() {
+        try {
+            return hasForeignKeys
+                    || (file.cursor(Section.STATES.start(), false).next() instanceof SstableEntry first
+                            && new Token(first.token(), 0).partition(partitions) != partition);
+        } catch (StoreBrokenException unknown) {
+            return false;
+        }
+    }
+
+    private @Nullable MemtableEntry newestState(SstableEntry readable) {
+        try {
+            SstableEntry newest = newest(readable);
+            MemtableEntry state = newest.isRemoval() ? null : MemtableEntry.of(file.state(newest));
+            boolean belongsHere = StateKeys.key(newest.name()).token().partition(partitions) == partition;
+            // A state that was altered in memory, before it was written, has a valid checksum.
+            boolean isAltered = state != null && state.digest() != newest.digest();
+            hasDamagedStates |= isAltered;
+            hasForeignKeys |= !belongsHere;
+            return belongsHere && !isAltered ? state : null;
+        } catch (StoreBrokenException unknown) {
+            hasDamagedStates = true;
+            return null;
+        }
+    }
+
+    /**
+     * Looks the key up in the newer runs whose walk has skipped a part, because they may have a later entry. The lookup
+     * throws if the key lies in the damage itself.
+     */
+    private SstableEntry newest(SstableEntry readable) {
+        for (ReadableEntries newer : sources.subList(0, merged.source())) {
+            if (newer.hasSkipped
+                    && newer.sstable.mayContain(readable.token())
+                    && newer.sstable.find(readable.key()) instanceof SstableEntry skipped) {
+                return skipped;
+            }
+        }
+        return readable;
+    }
+
+    /** The entries of one run. After damage it continues with the next readable leaf of the Merkle tree. */
+    private final class ReadableEntries implements EntryCursor {
+        private final Sstable sstable;
+        private @Nullable EntryCursor entries;
+        private int leaf;
+        private boolean hasSkipped;
+
+        ReadableEntries(Sstable sstable) {
+            this.sstable = sstable;
+        }
+
+        @Override
+        public @Nullable SstableEntry next() {
+            while (leaf < MerkleTree.LEAVES) {
+                try {
+                    return read();
+                } catch (StoreBrokenException damaged) {
+                    hasSkipped = true;
+                    entries = null;
+                    leaf = readableAfter(leaf);
+                }
+            }
+            return null;
+        }
+
+        /**
+         * Returns a readable leaf just behind the damage, or {@code LEAVES} if it finds none. A damaged block may span
+         * thousands of leaves, and a bad sector is slow. So this doubles its steps, and then bisects.
+         */
+        private int readableAfter(int damaged) {
+            int low = damaged;
+            int high = damaged + 1;
+            while (high < MerkleTree.LEAVES && !isReadable(high)) {
+                low = high;
+                high = Math.min(MerkleTree.LEAVES, 2 * high - damaged);
+            }
+            while (high - low > 1) {
+                int middle = (low + high) / 2;
+                if (isReadable(middle)) {
+                    high = middle;
+                } else {
+                    low = middle;
+                }
+            }
+            return high;
+        }
+
+        private boolean isReadable(int first) {
+            try {
+                from(first).next();
+                return true;
+            } catch (StoreBrokenException damaged) {
+                return false;
+            }
+        }
+
+        private EntryCursor from(int first) {
+            Key start = Key.positionBefore(MerkleTree.firstTokenHigh(partition, first, partitions));
+            return sstable.cursor(Section.STATES.key(StateKeys.of(start)), false);
+        }
+
+        private @Nullable SstableEntry read() {
+            if (entries == null) {
+                entries = from(leaf);
+            }
+            SstableEntry next = entries.next();
+            leaf = next == null
+                    ? MerkleTree.LEAVES
+                    : Math.max(leaf, MerkleTree.leafOf(new Token(next.token(), 0), partitions));
+            return next;
+        }
+    }
+}

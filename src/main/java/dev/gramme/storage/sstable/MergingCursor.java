@@ -1,0 +1,72 @@
+package dev.gramme.storage.sstable;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines sorted cursors, usually one for each sorted run of a partition's file, into one sorted cursor. Of entries
+ * with equal keys it returns the newest one. In sections that store differences (bucket sizes and Merkle leaves), it
+ * returns their sum instead.
+ */
+final class MergingCursor implements EntryCursor {
+    private record Head(SstableEntry entry, int source) {}
+
+    private final List<EntryCursor> sources;
+    private final PriorityQueue<Head> heads;
+    /** The sources whose heads were taken. They advance only on demand, because that may read a block. */
+    private final BitSet taken = new BitSet();
+
+    /** @param sources the newest first */
+    MergingCursor(List<EntryCursor> sources, boolean backwards) {
+        this.sources = sources;
+        this.heads = new PriorityQueue<>((one, other) -> {
+            int order = Arrays.compareUnsigned(one.entry.key(), other.entry.key());
+            if (order == 0) {
+                return Integer.compare(one.source, other.source);
+            }
+            return backwards ? -order : order;
+        });
+        taken.set(0, sources.size());
+    }
+
+    static MergingCursor over(List<? extends Sstable> sstables, byte[] from, boolean backwards) {
+        return new MergingCursor(
+                sstables.stream().map(sstable -> sstable.cursor(from, backwards)).toList(), backwards);
+    }
+
+    @Override
+    public @Nullable SstableEntry next() {
+        for (int source = taken.nextSetBit(0); source >= 0; source = taken.nextSetBit(source + 1)) {
+            SstableEntry next = sources.get(source).next();
+            if (next != null) {
+                heads.add(new Head(next, source));
+            }
+        }
+        taken.clear();
+        if (heads.isEmpty()) {
+            return null;
+        }
+        SstableEntry newest = take();
+        while (!heads.isEmpty() && Arrays.equals(heads.element().entry.key(), newest.key())) {
+            SstableEntry older = take();
+            if (newest.section().isSummed()) {
+                newest = SstableEntry.plain(newest.key(), Sums.add(newest.value(), older.value()));
+            }
+        }
+        return newest;
+    }
+
+    private SstableEntry take() {
+        Head head = heads.remove();
+        taken.set(head.source);
+        return head.entry;
+    }
+
+    /** The position of the source whose entry was returned last. */
+    int source() {
+        return taken.nextSetBit(0);
+    }
+}

@@ -1,0 +1,301 @@
+package dev.gramme.storage.sstable;
+
+import dev.gramme.model.encoding.SliceWriter;
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StateKeys;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A read-only view of a partition's file ({@link PartitionFile}) after one commit. Later commits overwrite none of its pages
+ * until it is closed. Any number of threads may read it at once, without a lock. Reads throw a
+ * {@link StoreBrokenException} at damage.
+ *
+ * <p>For a sorted record, the section {@code STATES} has only a header with the state's digest, and the state is in
+ * {@code RECORDS}, in the order of names.
+ *
+ * <p>A parameter {@code record} is any stored key, as {@link StateKeys} encodes it. A parameter {@code key} or
+ * {@code from} is the key of a run's entry, which begins with its section.
+ */
+public final class Snapshot implements AutoCloseable {
+    private final StateFile store;
+    private final Manifest manifest;
+    private final @Nullable OldTree oldTree;
+    private final List<Sstable> sstables;
+    private final LargeValues values;
+    /** Counts the removal markers that cursors have passed. Many of them make a merge of the runs due. */
+    private final LongAdder passedRemovals;
+
+    private final Runnable unpin;
+    /** The reference count. The {@link PartitionFile} holds one reference until its next commit. */
+    private final AtomicInteger users = new AtomicInteger(1);
+
+    Snapshot(StateFile store, Manifest manifest, @Nullable OldTree oldTree, LongAdder passedRemovals) {
+        this.store = store;
+        this.manifest = manifest;
+        this.oldTree = oldTree;
+        this.sstables = Stream.<Sstable>concat(manifest.sstables().stream(), Stream.ofNullable(oldTree))
+                .toList();
+        this.values = new LargeValues(store);
+        this.passedRemovals = passedRemovals;
+        this.unpin = store.pin();
+    }
+
+    /** Adds a user. Returns false if the last one has gone. */
+    boolean retain() {
+        return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    @Override
+    public void close() {
+        if (users.decrementAndGet() == 0) {
+            unpin.run();
+        }
+    }
+
+    Manifest manifest() {
+        return manifest;
+    }
+
+    /** The newest first. */
+    public List<Sstable> sstables() {
+        return sstables;
+    }
+
+    LargeValues values() {
+        return values;
+    }
+
+    /** Whether the file still has the B-tree of an earlier release. */
+    public boolean isOld() {
+        return oldTree != null;
+    }
+
+    /** The key's state; null if there is none. */
+    public @Nullable VersionSet read(byte[] rowKey) {
+        SstableEntry entry = find(Section.keyOfState(rowKey), rowKey);
+        return entry == null ? null : state(entry);
+    }
+
+    /** The key's encoded state, or only its header if it is larger than {@code maxBytes}; null if there is none. */
+    public @Nullable MemtableEntry entry(byte[] rowKey, int maxBytes) {
+        SstableEntry entry = find(Section.keyOfState(rowKey), rowKey);
+        if (entry == null) {
+            return null;
+        }
+        MemtableEntry whole = entry.stateBytes() > maxBytes ? null : encoded(entry);
+        // The size is checked again, because an entry from an earlier release does not tell that of a large state.
+        return whole != null && whole.size() <= maxBytes
+                ? whole
+                : new MemtableEntry(Arrays.copyOf(entry.value(), MemtableEntry.HEADER_BYTES));
+    }
+
+    /** The digest of the key's state; 0 if there is none. */
+    public long digest(byte[] rowKey) {
+        SstableEntry entry = find(Section.STATES.key(rowKey), rowKey);
+        return entry == null ? 0 : entry.digest();
+    }
+
+    /** The newest entry with this key, which belongs to {@code record}; null if there is none, or if it was removed. */
+    public @Nullable SstableEntry find(byte[] key, byte[] rowKey) {
+        return newest(rowKey, sstable -> sstable.find(key));
+    }
+
+    public Lookups lookups() {
+        return new Lookups();
+    }
+
+    /** Finds the states of many keys, and keeps the last block of each run for the next one. Not thread-safe. */
+    public final class Lookups {
+        private final Map<Sstable, Block> lastBlocks = new HashMap<>();
+
+        public @Nullable SstableEntry find(byte[] rowKey) {
+            byte[] key = Section.keyOfState(rowKey);
+            return newest(rowKey, sstable -> sstable instanceof BlockSstable blocks ? blocks.find(key, lastBlocks) : sstable.find(key));
+        }
+    }
+
+    private @Nullable SstableEntry newest(byte[] rowKey, Function<Sstable, @Nullable SstableEntry> find) {
+        long token = StateKeys.token(rowKey);
+        for (Sstable sstable : sstables) {
+            SstableEntry entry = sstable.mayContain(token) ? find.apply(sstable) : null;
+            if (entry != null) {
+                return entry.isRemoval() ? null : entry;
+            }
+        }
+        return null;
+    }
+
+    /** Decodes the state of a key's newest entry in the states or the records. That of a removal is empty. */
+    public VersionSet state(SstableEntry entry) {
+        SstableEntry whole = withState(entry);
+        return store.checked(() -> switch (whole.kind()) {
+            case REMOVAL -> VersionSet.EMPTY;
+            case PLAIN -> new MemtableEntry(whole.value()).state();
+            case SPLIT -> SplitState.join(whole.value(), values);
+            case OLD -> Objects.requireNonNull(oldTree).state(whole);
+        });
+    }
+
+    /** As {@link #state}, but large values that had expired by {@code wallMillis} may come as stubs, unread. */
+    public VersionSet stateOrStubs(SstableEntry entry, long wallMillis) {
+        Optional<VersionSet> stubs = entry.kind() == SstableEntry.Kind.SPLIT
+                ? store.checked(() -> SplitState.stubs(entry.value(), wallMillis))
+                : Optional.empty();
+        return stubs.orElseGet(() -> state(entry));
+    }
+
+    /** As {@link #state}. The stored digest stays, so that the scrub still finds a state that does not match it. */
+    MemtableEntry encoded(SstableEntry entry) {
+        SstableEntry whole = withState(entry);
+        return switch (whole.kind()) {
+            case REMOVAL -> MemtableEntry.of(null);
+            case PLAIN -> new MemtableEntry(whole.value());
+            case SPLIT, OLD -> {
+                VersionSet state = state(whole);
+                SliceWriter out = new SliceWriter();
+                StateCodec.write(out.raw(whole.value(), 0, MemtableEntry.HEADER_BYTES), state);
+                yield new MemtableEntry(out.toBytes().array());
+            }
+        };
+    }
+
+    /** Returns the entry that holds the state. For a sorted record, the entry by token is only a header. */
+    private SstableEntry withState(SstableEntry entry) {
+        if (!entry.isHeader()) {
+            return entry;
+        }
+        byte[] rowKey = entry.name();
+        SstableEntry whole = find(Section.keyOfState(rowKey), rowKey);
+        if (whole == null || whole.digest() != entry.digest()) {
+            throw new BrokenFileException(
+                    store.file(), "lacks the state of the key " + StateFormat.fingerprint(rowKey));
+        }
+        return whole;
+    }
+
+    /**
+     * Walks over the newest entries from a key upwards, or over those below it downwards, to the end of that key's
+     * section. It returns removal markers too, so that the caller can stop among them.
+     *
+     * @throws dev.gramme.protocol.replica.IndexNotReadyException for the names in a file from before format 11
+     */
+    public EntryCursor cursor(byte[] from, boolean backwards) {
+        return countingRemovals(MergingCursor.over(sstables, from, backwards));
+    }
+
+    /**
+     * As {@link #cursor} over the states, but may return only their headers: see {@link DigestPages}.
+     *
+     * @param isBeyond whether the caller stops before this later token. Runs that begin there are not read
+     */
+    public EntryCursor digests(byte[] firstRecord, LongPredicate isBeyond) {
+        byte[] from = Section.STATES.key(firstRecord);
+        long firstToken = StateKeys.token(Arrays.copyOf(firstRecord, Long.BYTES));
+        List<EntryCursor> cursors = sstables.stream()
+                .filter(sstable ->
+                        !(sstable instanceof BlockSstable blocks) || blocks.summary().overlaps(firstToken, isBeyond))
+                .map(sstable -> sstable.digests(from))
+                .toList();
+        return countingRemovals(new MergingCursor(cursors, false));
+    }
+
+    /**
+     * As {@link #cursor} over the states, but reads only the runs that may have the token of {@code firstRecord}. The
+     * caller must stop at the first entry with another token, which may be outdated.
+     */
+    public EntryCursor statesOfToken(byte[] firstRecord) {
+        long token = StateKeys.token(firstRecord);
+        return MergingCursor.over(
+                sstables.stream().filter(sstable -> sstable.mayContain(token)).toList(), Section.STATES.key(firstRecord), false);
+    }
+
+    /** As {@link #cursor}, over ascending cursors of some of the runs, the newest first. */
+    public EntryCursor merged(List<EntryCursor> ofSstables) {
+        return countingRemovals(new MergingCursor(ofSstables, false));
+    }
+
+    private EntryCursor countingRemovals(EntryCursor merged) {
+        return () -> {
+            SstableEntry next = merged.next();
+            if (next != null && next.isRemoval()) {
+                passedRemovals.increment();
+            }
+            return next;
+        };
+    }
+
+    /** As {@link #cursor} over the states. It also checks each run's Bloom filters and pages of digests. */
+    public EntryCursor checkedStates(byte[] firstRecord) {
+        List<EntryCursor> cursors = new ArrayList<>();
+        for (Sstable sstable : sstables) {
+            EntryCursor entries = sstable.statesWithDigestCheck(Section.STATES.key(firstRecord));
+            cursors.add(() -> {
+                SstableEntry next = entries.next();
+                if (next != null && !sstable.mayContain(next.token())) {
+                    throw new BrokenFileException(
+                            store.file(), "has a filter that hides the key " + StateFormat.fingerprint(next.name()));
+                }
+                return next;
+            });
+        }
+        return new MergingCursor(cursors, false);
+    }
+
+    /**
+     * False if no key has reached a deadline of this cause, such as the time for its purge: see {@link Deadlines}. It
+     * reads nothing.
+     */
+    public boolean mayBeDue(int cause, long wallMillis) {
+        return sstables.stream().anyMatch(sstable -> sstable.mayBeDue(cause, wallMillis));
+    }
+
+    /** Reads the {@linkplain Sstable#endOfStretch stretches} and {@link ParentFilters}, which verifies their checksums. */
+    public void readListingAids() {
+        manifest.sstables().forEach(BlockSstable::readListingAids);
+    }
+
+    /** The leaves of the Merkle tree over the states. */
+    public long[] leaves() {
+        long[] leaves = new long[MerkleTree.LEAVES];
+        for (Sstable sstable : sstables) {
+            if (sstable.cursor(Section.LEAVES.start(), false).next() instanceof SstableEntry sums) {
+                Sums.addTo(leaves, sums.value());
+            }
+        }
+        return leaves;
+    }
+
+    /** Returns at most {@code limit} buckets that follow {@code after}, with the keys that have a value. */
+    public List<BucketPage.BucketSize> buckets(String after, int limit) {
+        List<BucketPage.BucketSize> buckets = new ArrayList<>();
+        EntryCursor entries =
+                cursor(Section.BUCKETS.key(Bytes.utf8(after).next().array()), false);
+        while (buckets.size() < limit && entries.next() instanceof SstableEntry entry) {
+            long[] sums = Sums.addTo(new long[2], entry.value());
+            buckets.add(new BucketPage.BucketSize(
+                    Bytes.of(entry.name()).text(), Math.max(0, sums[0]), Math.max(0, sums[1])));
+        }
+        return buckets;
+    }
+}

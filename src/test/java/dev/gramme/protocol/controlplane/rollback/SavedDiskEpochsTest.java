@@ -1,0 +1,32 @@
+package dev.gramme.protocol.controlplane.rollback;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.DiskEpochCodec;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.message.DiskEpoch;
+import org.junit.jupiter.api.Test;
+
+class SavedDiskEpochsTest {
+    private static final NodeId MEMBER = new NodeId("n2");
+    private static final DiskEpoch EPOCH = new DiskEpoch(1, 7, 3);
+
+    @Test
+    void the_format_of_a_member_survives_a_restart() {
+        SavedDiskEpochs epochs = SavedDiskEpochs.NONE.with(MEMBER, EPOCH, 17).withNextEpoch(5);
+        assertThat(SavedDiskEpochs.decode(epochs.encode()).formatOf(MEMBER)).isEqualTo(17);
+    }
+
+    @Test
+    void the_file_of_version_0_6_shows_that_its_members_know_marks() {
+        ByteWriter file = new ByteWriter(64).u8(1).count(0).count(1).text(MEMBER.name());
+        DiskEpochCodec.writeEpoch(file, EPOCH);
+
+        SavedDiskEpochs epochs = SavedDiskEpochs.decode(file.toBytes().array());
+
+        assertThat(epochs.of(MEMBER)).isEqualTo(EPOCH);
+        assertThat(epochs.formatOf(MEMBER)).isEqualTo(Formats.DISK_EPOCHS);
+    }
+}
