@@ -470,7 +470,7 @@
       <id>test-groups</id>
       <activation><property><name>!test</name></property></activation>
       <properties>
-        <rest.tests>dev/gramme/http/*Test.java, dev/gramme/http/access/*Test.java, dev/gramme/http/rest/**/*Test.java, **/LogSetupTest.java, **/UnusedInstrumentationTest.java</rest.tests>
+        <rest.tests>dev/gramme/http/*Test.java, dev/gramme/http/access/*Test.java, dev/gramme/http/connection/*Test.java, dev/gramme/http/problem/*Test.java, dev/gramme/http/rest/**/*Test.java, **/LogSetupTest.java, **/UnusedInstrumentationTest.java</rest.tests>
         <!-- This loads every test class twice, to see whether it needs Quarkus. -->
         <rest.libraries>io.quarkus:quarkus-junit</rest.libraries>
         <simulator.tests>dev/gramme/model/**/*Test.java, dev/gramme/protocol/**/*Test.java, dev/gramme/sim/**/*Test.java, **/*ModelTest.java</simulator.tests>

@@ -1,5 +1,7 @@
 package dev.gramme.http;
 
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.version.Bytes;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;

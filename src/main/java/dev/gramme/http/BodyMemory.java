@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Reservation;

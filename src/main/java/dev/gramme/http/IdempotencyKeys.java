@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import jakarta.enterprise.context.ApplicationScoped;

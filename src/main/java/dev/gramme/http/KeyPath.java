@@ -1,5 +1,7 @@
 package dev.gramme.http;
 
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;

@@ -1,6 +1,7 @@
 package dev.gramme.http;
 
 import dev.gramme.http.access.Routes;
+import dev.gramme.http.problem.Problem;
 import dev.gramme.runtime.failures.Explained;
 import dev.gramme.runtime.failures.FailureType;
 import dev.gramme.runtime.failures.OperationTally;
@@ -125,7 +126,7 @@ public final class OperationOutcomes {
     }
 
     /** Counts a request whose head could not be read. */
-    void unreadable(Problem problem) {
+    public void unreadable(Problem problem) {
         ended(1, 0);
         tally.addFailure(Objects.requireNonNull(problem.explained()), "", "", System.nanoTime());
     }

@@ -1,6 +1,8 @@
 package dev.gramme.http;
 
 import dev.gramme.http.access.Routes;
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemKind;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.NotFoundException;

@@ -1,5 +1,8 @@
 package dev.gramme.http;
 
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.Failure;
 import dev.gramme.runtime.beans.NotReadyException;
 import io.vertx.core.json.JsonObject;

@@ -1,5 +1,8 @@
 package dev.gramme.http;
 
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.tracing.RequestSpans;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.traffic.RequestTrace;

@@ -1,6 +1,6 @@
 package dev.gramme.runtime;
 
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.background.BackgroundStatistics;
 import dev.gramme.protocol.dataplane.background.LatencySignal;
 import dev.gramme.runtime.metrics.NodeMetrics;

@@ -10,7 +10,7 @@ import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
 import dev.gramme.protocol.controlplane.follow.FollowTimings;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;
@@ -35,11 +35,16 @@ import dev.gramme.runtime.metrics.DiskMetrics;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.runtime.metrics.ProcessMetrics;
+import dev.gramme.runtime.persistence.PersistedAccessKeys;
+import dev.gramme.runtime.persistence.PersistedBuckets;
+import dev.gramme.runtime.persistence.PersistedDiskEpochs;
+import dev.gramme.runtime.persistence.TopologyWriter;
 import dev.gramme.runtime.security.NewKeyFile;
 import dev.gramme.runtime.security.NewKeyWatch;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
+import dev.gramme.runtime.settings.SettingsWatch;
 import dev.gramme.runtime.traffic.ClusterTop;
 import dev.gramme.runtime.traffic.TrafficTimer;
 import dev.gramme.runtime.vitals.Absences;
@@ -48,8 +53,8 @@ import dev.gramme.runtime.vitals.NameLookups;
 import dev.gramme.runtime.vitals.NodeSensors;
 import dev.gramme.runtime.vitals.UnresolvedStart;
 import dev.gramme.runtime.vitals.VitalsWatch;
-import dev.gramme.storage.Durability;
 import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.settings.Durability;
 import dev.gramme.transport.HostAndPort;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -127,7 +132,11 @@ final class NodeParts {
         StoredAccessKeys accessKeys = storedAccessKeys(newKeys, controlSettings.bootId());
         PersistedBuckets persistedBuckets = new PersistedBuckets(storage);
         ControlPlane controlPlane = new ControlPlane(
-                controlSettings, persistedBuckets.load(), accessKeys, PersistedDiskEpochs.load(storage), persistedTopology);
+                controlSettings,
+                persistedBuckets.load(),
+                accessKeys,
+                PersistedDiskEpochs.load(storage),
+                persistedTopology);
         environment = new NodeEnvironment(
                 settings,
                 storage,

@@ -13,6 +13,7 @@ import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
+import dev.gramme.runtime.settings.SettingsWatch;
 import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.gramme.runtime;
 
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.BackgroundController;
 import dev.gramme.protocol.dataplane.background.BackgroundStatistics;

@@ -1,6 +1,6 @@
 package dev.gramme.runtime;
 
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.storage.NodeStorage;

@@ -1,6 +1,6 @@
 package dev.gramme.runtime;
 
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.rate.PeriodicTimer;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.log.DiskLog;

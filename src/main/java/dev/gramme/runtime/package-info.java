@@ -22,9 +22,9 @@
  * the loop ends and the node stops, because the loop's state may be inconsistent. States that are not in memory are
  * read by {@link dev.gramme.runtime.loops.DiskReaders}, while the loop goes on with other keys.
  *
- * <p>Slow work has its own threads, so that the control loop never stalls for long. {@link TopologyWriter} writes the
- * ring to the disk, and the control plane announces a ring only after that. {@link SeedResolver} looks up host names.
- * {@code ClaimWorker} computes new rings.
+ * <p>Slow work has its own threads, so that the control loop never stalls for long.
+ * {@link dev.gramme.runtime.persistence.TopologyWriter} writes the ring to the disk, and the control plane announces a
+ * ring only after that. {@link SeedResolver} looks up host names. {@code ClaimWorker} computes new rings.
  *
  * <p>When a node starts, Quarkus listens first, so that health checks get answers. Then the node opens its data
  * directory, replays the log, opens the bridge, and starts the loops. A ring in the data directory takes precedence

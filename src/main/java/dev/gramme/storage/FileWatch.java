@@ -1,6 +1,9 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.background.ThreadShutdown;
+import dev.gramme.storage.checkpoint.Checkpointer;
+import dev.gramme.storage.directory.DamageReport;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
@@ -8,7 +11,8 @@ import dev.gramme.storage.directory.FileStamp;
 import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogWriter;
-import dev.gramme.storage.partition.PartitionFileRescue;
+import dev.gramme.storage.partition.files.PartitionFileRescue;
+import dev.gramme.storage.stores.StateAndHintStores;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

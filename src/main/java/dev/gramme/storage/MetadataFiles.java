@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.storage.directory.AtomicFile;
+import dev.gramme.storage.directory.DamageReport;
 import dev.gramme.storage.directory.DamagedFileException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;

@@ -1,16 +1,28 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.background.ThreadShutdown;
+import dev.gramme.storage.checkpoint.Checkpointer;
+import dev.gramme.storage.compaction.Compactor;
+import dev.gramme.storage.directory.DamageReport;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.file.NeededSegments;
+import dev.gramme.storage.file.StorageContext;
 import dev.gramme.storage.file.UnavailableFiles;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.FsyncTimes;
 import dev.gramme.storage.log.LogPause;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
+import dev.gramme.storage.partition.AdmittedWrites;
 import dev.gramme.storage.scrub.Scrub;
 import dev.gramme.storage.scrub.ScrubParts;
+import dev.gramme.storage.settings.StorageSettings;
+import dev.gramme.storage.space.SpaceMonitor;
+import dev.gramme.storage.stores.LogReplay;
+import dev.gramme.storage.stores.StartFiles;
+import dev.gramme.storage.stores.StateAndHintStores;
 import java.io.IOException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a node's storage. This class wires them together, replays the log when it opens the directory, and shuts
- * them down in order. The commit log, the {@link Checkpointer}, the {@link Compactor}, the {@link Scrub} and the
- * {@link FileWatch} each have a thread of their own.
+ * them down in order. The commit log, the {@link Checkpointer}, the {@link dev.gramme.storage.compaction.Compactor},
+ * the {@link Scrub} and the {@link FileWatch} each have a thread of their own.
  */
 final class StorageEngine {
     private static final System.Logger LOG = System.getLogger(StorageEngine.class.getName());

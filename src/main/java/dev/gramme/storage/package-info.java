@@ -17,9 +17,10 @@
  * write-ahead {@code log} for the whole node (Gray and Reuter 1993, chapter 9). There is one MVStore file for each
  * {@code partition}, and one for the hints ({@code hint}). From time to time a {@linkplain Checkpointer checkpoint}
  * flushes the memtables with the most pending changes. Each flush adds a sorted {@code run} to its file, and the
- * {@link Compactor} merges these in the background. The checkpoint's <em>mark</em> ({@link CheckpointFile}) names the
- * valid version of each file. After a crash the node replays the short remainder of the log into memory, and opens
- * partition files only to replay a purge or a {@linkplain LogReplay delta}. After a clean shutdown the log is empty.
+ * {@link dev.gramme.storage.compaction.Compactor} merges these in the background. The checkpoint's <em>mark</em>
+ * ({@link CheckpointFile}) names the valid version of each file. After a crash the node replays the short remainder of
+ * the log into memory, and opens partition files only to replay a purge or a
+ * {@linkplain dev.gramme.storage.stores.LogReplay delta}. After a clean shutdown the log is empty.
  *
  * <p><b>Example.</b> n1 puts a key of partition 7 into that partition's memtable, appends it to log segment 12, and
  * acknowledges it after the fsync. A checkpoint later begins segment 13, flushes the memtable to
@@ -42,15 +43,25 @@
  * down and the queue fills. Refused mutations stay visible, and the next checkpoint stores them: forgetting them could
  * make the node's next dot cover a write that it no longer has.
  *
- * <p><b>Space.</b> The {@link DiskBudget} admits values only while their flush, a copy of the largest file and a
- * reserve still fit. A full node therefore still starts, reads, deletes, shrinks and hands its partitions off.
+ * <p><b>Space.</b> The {@link dev.gramme.storage.space.DiskBudget} admits values only while their flush, a copy of the
+ * largest file and a reserve still fit. A full node therefore still starts, reads, deletes, shrinks and hands its
+ * partitions off.
  *
  * <p><b>Files.</b> {@code docs/internals/storage.md} lists the files of a data directory. The small metadata files are
  * replaced atomically. One of them, {@code identity}, records the format of the whole directory
  * ({@link dev.gramme.storage.directory.DirectoryIdentity#FORMAT}). A node opens directories of its own format and of
  * earlier releases, and refuses newer ones.
+ *
+ * <p><b>Packages.</b> This package assembles the engine, and none of its subpackages uses it. A write passes through
+ * {@code stores} to {@code partition} or {@code hint}, and to the {@code log}. {@code checkpoint}, {@code compaction},
+ * {@code space} and {@code scrub} maintain the files in the background. {@code sstable}, {@code file} and {@code
+ * directory} define what is on the disk.
  */
 @NullMarked
 package dev.gramme.storage;
 
+import dev.gramme.storage.checkpoint.Checkpointer;
+import dev.gramme.storage.file.CheckpointFile;
+import dev.gramme.storage.settings.Durability;
+import dev.gramme.storage.settings.StorageMemory;
 import org.jspecify.annotations.NullMarked;

@@ -4,6 +4,10 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.frame.Batch;
+import dev.gramme.transport.frame.BatchFormat;
+import dev.gramme.transport.frame.BridgeFrames;
+import dev.gramme.transport.frame.WrongKeyException;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
@@ -30,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The bridge on one event loop, which reads frames of JSON from its sockets and puts them on the local bus. Nodes send
- * to one event-bus address, and the body of each frame is a {@link Batch} sealed with the cluster key.
+ * to one event-bus address, and the body of each frame is a {@link dev.gramme.transport.frame.Batch} sealed with the
+ * cluster key.
  *
  * <p>A frame first passes the limits of {@link InboundConnection}, and then the parser of the bridge. The bridge's
  * hook, {@link #frame}, authenticates and decodes the batch, because there its connection can still be cut. Finally the

@@ -2,6 +2,7 @@ package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.frame.Batch;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.EventBus;
 import java.util.List;

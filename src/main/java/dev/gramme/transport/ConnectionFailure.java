@@ -1,5 +1,7 @@
 package dev.gramme.transport;
 
+import dev.gramme.transport.frame.BatchFormat;
+import dev.gramme.transport.frame.WrongKeyException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.security.cert.CertificateException;

@@ -2,6 +2,7 @@ package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.rate.TokenBucket;
+import dev.gramme.transport.frame.BridgeFrames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -29,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>A client sends more and more requests and does not read the answers.
  * </ul>
  *
- * <p>It also decodes the body of each frame that a node sends ({@link BridgeFrames#send}), and passes the frame on
- * without it, because the bridge's JSON parser would copy a long body four times. Event loop only.
+ * <p>It also decodes the body of each frame that a node sends ({@link dev.gramme.transport.frame.BridgeFrames#send}),
+ * and passes the frame on without it, because the bridge's JSON parser would copy a long body four times. Event loop
+ * only.
  */
 final class InboundConnection extends ByteToMessageDecoder {
     /** The shortest JSON object is <code>{}</code>. */

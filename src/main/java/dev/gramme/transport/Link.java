@@ -3,6 +3,7 @@ package dev.gramme.transport;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.link.SendWindow;
 import dev.gramme.rate.PeriodicTimer;
+import dev.gramme.transport.frame.BridgeFrames;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
@@ -174,7 +175,7 @@ final class Link {
         return writtenBytes - answeredBytes < window.bytes();
     }
 
-    /** Sends a {@linkplain BatchFormat#seal sealed batch}. */
+    /** Sends a {@linkplain dev.gramme.transport.frame.BatchFormat#seal sealed batch}. */
     void write(ByteBuffer batch) {
         NetSocketInternal channel = (NetSocketInternal) socket;
         ByteBuf frame = writtenBytes == 0 && owner.peerFormat() >= Formats.LINK_PROBES

@@ -5,7 +5,9 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.link.Reassembly;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.transport.burst.Burst;
+import dev.gramme.rate.RateLimitedLog;
+import dev.gramme.transport.frame.Batch;
+import dev.gramme.transport.frame.BatchFormat;
 import java.util.List;
 import org.jboss.logging.Logger;
 

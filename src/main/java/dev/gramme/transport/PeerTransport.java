@@ -3,7 +3,7 @@ package dev.gramme.transport;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.transport.burst.Burst;
+import dev.gramme.transport.frame.Batch;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;

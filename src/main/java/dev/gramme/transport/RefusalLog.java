@@ -1,5 +1,6 @@
 package dev.gramme.transport;
 
+import dev.gramme.rate.RateLimitedLog;
 import io.vertx.core.net.SocketAddress;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.gramme.transport;
 
+import dev.gramme.transport.frame.BatchFormat;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -5,6 +5,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.tls.NodeTls;
+import dev.gramme.transport.frame.BatchFormat;
+import dev.gramme.transport.frame.BridgeFrames;
 import dev.gramme.transport.seal.MessageSeal;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;

@@ -5,6 +5,8 @@ import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.rate.RateLimitedLog;
+import dev.gramme.transport.frame.BatchFormat;
 import dev.gramme.transport.seal.MessageSeal;
 import io.vertx.core.net.NetSocket;
 import java.util.List;

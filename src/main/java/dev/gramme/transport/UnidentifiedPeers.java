@@ -1,6 +1,7 @@
 package dev.gramme.transport;
 
 import dev.gramme.protocol.message.Message;
+import dev.gramme.rate.RateLimitedLog;
 import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -18,8 +18,10 @@
  * travels over the connection of the node that replies, and waits for one attempt to open it.
  *
  * <p>JSON, the event bus, system calls and the seal have a fixed cost per frame. So all messages that were queued while
- * the loop was busy go into one frame as a {@linkplain BatchFormat batch}. Under load, that more than halves the CPU
- * time per message.
+ * the loop was busy go into one frame as a {@linkplain dev.gramme.transport.frame.BatchFormat batch}. Under load, that
+ * more than halves the CPU time per message.
+ *
+ * <p>{@link dev.gramme.transport.frame} defines the bytes of frames and batches.
  *
  * <p>With four or more event loops, the connections are spread over all of them, and a node with few peers opens
  * several {@linkplain Stripe stripes} to each. Quiet connections {@linkplain PingSchedule take turns} to be pinged.

@@ -2,6 +2,7 @@ package dev.gramme.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Reservation;

@@ -2,6 +2,7 @@ package dev.gramme.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.http.problem.ProblemKind;
 import io.vertx.ext.web.RoutingContext;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;

@@ -108,6 +108,13 @@ final class ArchitectureRules {
                 .flatMap(List::stream)
                 .forEach(name -> rules.add(hasNoCyclesWithin(name)));
         rules.add(isNotUsedByItsSubpackages("runtime"));
+        rules.add(isNotUsedByItsSubpackages("storage"));
+        rules.add(hasNoCyclesWithin("storage.partition"));
+        rules.add(hasNoDependency("storage.partition.files", "storage.partition"));
+        rules.add(isNotUsedByItsSubpackages("transport"));
+        rules.add(hasNoDependency("http.problem", "http"));
+        rules.add(hasNoCyclesWithin("protocol.core"));
+        rules.add(isNotUsedByItsSubpackages("protocol.message"));
         rules.add(usesNoneOfItsSubpackages("protocol.coordinator"));
         return rules;
     }

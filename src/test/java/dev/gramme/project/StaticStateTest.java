@@ -41,7 +41,7 @@ class StaticStateTest {
         // These properties say which patches and instructions the executable has, so the build has to store them.
         List<String> ofTheBuild = List.of(
                 "dev.gramme.runtime.graal.NativePatches asks java.lang.System.getProperty(java.lang.String, java.lang.String)",
-                "dev.gramme.transport.BatchFormat asks java.lang.Boolean.getBoolean(java.lang.String)");
+                "dev.gramme.transport.frame.BatchFormat asks java.lang.Boolean.getBoolean(java.lang.String)");
         assertEquals(
                 ofTheBuild,
                 new StaticInitialisers(PROGRAM)

@@ -9,7 +9,7 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.dataplane.background.BackgroundPace;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import dev.gramme.runtime.settings.InitialMembership;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;

@@ -29,6 +29,7 @@ import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.runtime.persistence.PersistedBuckets;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.directory.AtomicFile;

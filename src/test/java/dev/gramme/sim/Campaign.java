@@ -1,7 +1,10 @@
 package dev.gramme.sim;
 
 import dev.gramme.sim.branches.BranchMeasurement;
+import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.history.Tally;
+import dev.gramme.sim.scenario.Scenario;
+import dev.gramme.sim.scenario.Swarm;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;

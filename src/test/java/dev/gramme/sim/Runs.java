@@ -1,5 +1,7 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.scenario.Scenario;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -7,6 +7,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,9 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.faults.Fault;
+import dev.gramme.sim.scenario.Feature;
+import dev.gramme.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

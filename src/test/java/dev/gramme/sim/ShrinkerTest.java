@@ -2,7 +2,11 @@ package dev.gramme.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.faults.Fault;
+import dev.gramme.sim.scenario.Feature;
+import dev.gramme.sim.scenario.Scenario;
+import dev.gramme.sim.scenario.Swarm;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

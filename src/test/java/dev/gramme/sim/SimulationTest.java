@@ -4,13 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.sim.Runs.Run;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.history.StrongKeysAreLinearizable;
+import dev.gramme.sim.cluster.RareCase;
 import dev.gramme.sim.engine.Share;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Tally;
+import dev.gramme.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.gramme.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.scenario.Scenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -3,7 +3,10 @@ package dev.gramme.sim;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
+import dev.gramme.sim.cluster.RareCase;
+import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.scenario.Scenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Event;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.scenario.MemberScenarios;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.sim.clients.SingleNodeWriter;
+import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.scenario.Scenario;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;

@@ -3,6 +3,7 @@ package dev.gramme.sim;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.sim.mutants.AntiEntropyMutants;
+import dev.gramme.sim.scenario.Scenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

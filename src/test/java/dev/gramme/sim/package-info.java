@@ -15,6 +15,9 @@
  *   <li>Every key is read once more, and the checkers judge the whole run.
  * </ol>
  *
+ * <p>This package runs simulations. {@code scenario} says what they consist of, and {@code cluster} hosts the nodes, on
+ * the simulated {@code disk} and {@code network} and the timeline of the {@code engine}.
+ *
  * <h2>Running seeds and reading one</h2>
  *
  * <p>{@code SimulationTest} runs every named scenario, and seeds 1 to 100. {@link dev.gramme.sim.Campaign}
@@ -77,4 +80,8 @@
 @NullMarked
 package dev.gramme.sim;
 
+import dev.gramme.sim.cluster.RareCase;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.scenario.Scenario;
+import dev.gramme.sim.scenario.Swarm;
 import org.jspecify.annotations.NullMarked;

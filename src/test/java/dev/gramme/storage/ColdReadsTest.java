@@ -10,7 +10,7 @@ import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.replica.LargeStateException;
 import dev.gramme.protocol.replica.ReplicaStore;
 import java.io.IOException;

@@ -31,7 +31,7 @@ import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFile;

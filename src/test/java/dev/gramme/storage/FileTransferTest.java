@@ -78,7 +78,8 @@ class FileTransferTest {
         });
     }
 
-    private FileTransferStore.Incoming fetch(FileTransferStore.Filter keeps, UnaryOperator<FileTransferStore.Piece> onTheWay) {
+    private FileTransferStore.Incoming fetch(
+            FileTransferStore.Filter keeps, UnaryOperator<FileTransferStore.Piece> onTheWay) {
         FileTransferStore.Outgoing outgoing = source.storage.store().bulk().send(0);
         FileTransferStore.Incoming incoming = receiver.storage.store().bulk().receive(0);
         Bytes position = Bytes.EMPTY;

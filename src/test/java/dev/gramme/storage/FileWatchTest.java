@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.storage.log.PersistCallback;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

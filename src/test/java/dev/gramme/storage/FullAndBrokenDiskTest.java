@@ -12,9 +12,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.PowerFailureDisk;
+import dev.gramme.storage.log.PersistCallback.Outcome;
+import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
-import dev.gramme.storage.partition.PartitionCompaction;
+import dev.gramme.storage.partition.files.PartitionCompaction;
 import dev.gramme.storage.sstable.MergePolicy;
 import dev.gramme.storage.sstable.PartitionFile;
 import java.io.IOException;
@@ -161,7 +161,8 @@ class InterruptedMergeTest {
                     Fixture.partitionFiles(node.storage).compaction();
             AtomicInteger steps = new AtomicInteger();
             node.merge(isCopy, () -> {
-                assertThat(compaction.waitingSstables(Long.MAX_VALUE, any -> true)).isZero();
+                assertThat(compaction.waitingSstables(Long.MAX_VALUE, any -> true))
+                        .isZero();
                 if (steps.incrementAndGet() > 3) {
                     return;
                 }

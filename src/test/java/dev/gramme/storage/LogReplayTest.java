@@ -8,6 +8,8 @@ import static dev.gramme.storage.Fixture.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.storage.file.NeededSegments;
+import dev.gramme.storage.stores.LogReplay;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;

@@ -15,7 +15,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
-import dev.gramme.storage.PersistCallback.Outcome;
+import dev.gramme.storage.log.PersistCallback.Outcome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

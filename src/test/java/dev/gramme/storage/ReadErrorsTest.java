@@ -8,8 +8,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.replica.UnreadableFiles;
 import dev.gramme.storage.sstable.MergePolicy;

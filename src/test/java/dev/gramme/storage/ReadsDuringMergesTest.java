@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.storage.settings.StorageSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -9,6 +9,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.storage.settings.StorageSettings;
 import dev.gramme.testing.figures.Medians;
 import java.io.IOException;
 import java.io.UncheckedIOException;

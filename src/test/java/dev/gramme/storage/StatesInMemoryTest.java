@@ -14,6 +14,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.directory.FaultyDisk;
+import dev.gramme.storage.settings.StorageSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

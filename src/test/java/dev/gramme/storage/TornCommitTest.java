@@ -16,6 +16,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.FaultyDisk;
+import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,6 +7,8 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.transport.frame.BatchFormat;
+import dev.gramme.transport.frame.BridgeFrames;
 import dev.gramme.transport.seal.MessageSeal;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -9,6 +9,8 @@ import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.transport.frame.BatchFormat;
+import dev.gramme.transport.frame.BridgeFrames;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;

@@ -33,8 +33,8 @@ import org.awaitility.core.ConditionFactory;
  * A transport with its own Vert.x instance, like one in its own process. It keeps the messages that it receives, and
  * those that it could not send.
  */
-final class Node implements AutoCloseable {
-    static final Bytes CLUSTER_KEY = Bytes.utf8("a secret that all nodes of the test share");
+public final class Node implements AutoCloseable {
+    public static final Bytes CLUSTER_KEY = Bytes.utf8("a secret that all nodes of the test share");
     static final TransportBounds QUICK =
             new TransportBounds(4 << 20, 256 << 10, 8 << 20, 1 << 20, 8, 3, 100, 64, 500, 50, 400, 5, 50);
 
@@ -121,7 +121,7 @@ final class Node implements AutoCloseable {
     }
 
     /** Returns a message that carries {@code value}. */
-    static Message carrying(long id, byte[] value) {
+    public static Message carrying(long id, byte[] value) {
         Dot dot = new Dot(7, id + 1);
         Version version = new Version(dot, 1, Content.value(Bytes.of(value), "application/octet-stream"));
         return new Message.ReplicaPut(

@@ -3,6 +3,7 @@ package dev.gramme.transport;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.rate.RateLimitedLog;
 import io.vertx.core.net.SocketAddress;
 import org.jboss.logging.Logger;
 import org.junit.jupiter.api.Test;

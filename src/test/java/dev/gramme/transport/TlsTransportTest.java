@@ -13,6 +13,7 @@ import dev.gramme.tls.CertificateFiles;
 import dev.gramme.tls.Credentials;
 import dev.gramme.tls.Issuer;
 import dev.gramme.tls.NodeTls;
+import dev.gramme.transport.frame.BridgeFrames;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.Socket;

@@ -8,6 +8,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.frame.BatchFormat;
+import dev.gramme.transport.frame.BridgeFrames;
 import dev.gramme.transport.seal.MessageSeal;
 import io.vertx.core.Vertx;
 import java.io.IOException;

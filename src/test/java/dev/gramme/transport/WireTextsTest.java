@@ -8,6 +8,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.transport.frame.BatchFormat;
+import dev.gramme.transport.frame.WrongKeyException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,7 +1,7 @@
 package dev.gramme.http.access;
 
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.HostAndPort;

@@ -1,7 +1,7 @@
 package dev.gramme.http.access;
 
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;

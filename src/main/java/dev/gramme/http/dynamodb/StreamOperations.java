@@ -22,7 +22,7 @@ import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.changes.SequenceNumbers;
-import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.core.history.ValueChange;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.runtime.beans.Changes;
 import io.smallrye.mutiny.Uni;

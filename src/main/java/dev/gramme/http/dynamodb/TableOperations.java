@@ -2,7 +2,7 @@ package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gramme.http.NewStreams;
+import dev.gramme.http.catalogue.NewStreams;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.LenientDefinitions;

@@ -3,7 +3,7 @@ package dev.gramme.http.dynamodb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.AuditLog;
 import dev.gramme.http.OperationOutcomes;
-import dev.gramme.http.TableChanges;
+import dev.gramme.http.catalogue.TableChanges;
 import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.model.access.Permission;

@@ -5,7 +5,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.antientropy.RebuildStatus;
-import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.cluster.NodeLoad;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.LocalNode;

@@ -1,7 +1,7 @@
 package dev.gramme.http.rest;
 
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.runtime.beans.Buckets;
@@ -21,7 +21,7 @@ public final class AttemptHeader {
     /**
      * Returns null if there is no such header.
      *
-     * @throws dev.gramme.http.ProblemException if it is not valid, or if some member would ignore it
+     * @throws dev.gramme.http.problem.ProblemException if it is not valid, or if some member would ignore it
      */
     public static @Nullable AttemptTimes of(MultiMap headers, Buckets buckets) {
         String text = headers.get(NAME);

@@ -1,8 +1,8 @@
 package dev.gramme.http.rest;
 
 import dev.gramme.http.HttpDate;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.HybridLogicalClock;

@@ -1,6 +1,6 @@
 package dev.gramme.http.rest;
 
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.version.Bytes;
 import java.io.ByteArrayOutputStream;

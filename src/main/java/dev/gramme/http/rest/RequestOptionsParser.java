@@ -1,7 +1,7 @@
 package dev.gramme.http.rest;
 
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.gramme.api.KeyName;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemKind;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

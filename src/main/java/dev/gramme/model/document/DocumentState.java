@@ -212,7 +212,9 @@ public final class DocumentState {
     /** Returns the entry by which the key can remember a resent change; null if the document does not know it. */
     public @Nullable ReplacedWrite entryOf(Action change) {
         Attempt duplicate = find(change);
-        return duplicate == null ? null : new ReplacedWrite(keyHash(change), duplicate.time, duplicate.dot, digest(change));
+        return duplicate == null
+                ? null
+                : new ReplacedWrite(keyHash(change), duplicate.time, duplicate.dot, digest(change));
     }
 
     /**

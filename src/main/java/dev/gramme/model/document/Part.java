@@ -99,7 +99,9 @@ record Part(Leaf leaf, Stamp written, List<Removal> removals) {
             return this;
         }
         List<Removal> all = new ArrayList<>(removals);
-        duplicate.removals.stream().filter(removal -> !removals.contains(removal)).forEach(all::add);
+        duplicate.removals.stream()
+                .filter(removal -> !removals.contains(removal))
+                .forEach(all::add);
         all.sort(null);
         return new Part(leaf.trace(), written, all);
     }

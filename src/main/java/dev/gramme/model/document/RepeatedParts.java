@@ -60,7 +60,9 @@ final class RepeatedParts {
         Map<Part.Id, List<Part>> duplicates = new HashMap<>();
         for (Part part : parts) {
             if (first.containsKey(part.written().dot())) {
-                duplicates.computeIfAbsent(sharedId(part), id -> new ArrayList<>(2)).add(part);
+                duplicates
+                        .computeIfAbsent(sharedId(part), id -> new ArrayList<>(2))
+                        .add(part);
             }
         }
         if (duplicates.isEmpty()) {

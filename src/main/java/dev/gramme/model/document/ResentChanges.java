@@ -42,7 +42,8 @@ record ResentChanges(List<ReplacedWrite> duplicates) {
     RecentChanges.@Nullable Found find(long keyHash) {
         for (ReplacedWrite duplicate : duplicates) {
             if (duplicate.keyHash() == keyHash) {
-                return new RecentChanges.Found(new Stamp(duplicate.dot(), duplicate.time()), (short) duplicate.valueDigest());
+                return new RecentChanges.Found(
+                        new Stamp(duplicate.dot(), duplicate.time()), (short) duplicate.valueDigest());
             }
         }
         return null;
@@ -65,7 +66,8 @@ record ResentChanges(List<ReplacedWrite> duplicates) {
     }
 
     private List<ReplacedWrite> withDuplicatesIn(RecentChanges log) {
-        long[] keys = duplicates.stream().mapToLong(ReplacedWrite::keyHash).sorted().toArray();
+        long[] keys =
+                duplicates.stream().mapToLong(ReplacedWrite::keyHash).sorted().toArray();
         List<ReplacedWrite> all = new ArrayList<>(duplicates);
         for (RecentChanges.Group group : log.groups()) {
             for (int i = 0; i < group.size(); i++) {

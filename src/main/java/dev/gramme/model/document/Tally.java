@@ -272,7 +272,8 @@ record Tally(
     boolean hasResetSomeOf(Tally duplicate, Dot change) {
         return ORDER.compare(this, duplicate) == 0
                 && duplicate.isLive()
-                && resetPointAmong(change::equals).counter() > duplicate.resetPoint().counter();
+                && resetPointAmong(change::equals).counter()
+                        > duplicate.resetPoint().counter();
     }
 
     /** Returns the tally without the increment with this counter, because another actor has counted it too. */

@@ -34,7 +34,8 @@ public final class ByteDelta {
     /** Returns null unless the delta is shorter than the target by about {@code minSavedBytes} or more. */
     public static @Nullable Bytes between(Bytes base, Bytes target, int minSavedBytes) {
         List<Match> matches = sharedMatches(base.array(), target.array());
-        int saved = matches.stream().mapToInt(match -> match.length - SAMPLE_BYTES).sum();
+        int saved =
+                matches.stream().mapToInt(match -> match.length - SAMPLE_BYTES).sum();
         if (saved < minSavedBytes) {
             return null;
         }

@@ -138,7 +138,7 @@ public sealed interface Action {
     /**
      * A strong key keeps its changes until the bucket's change stream has published them. This drops them up to
      * {@code last}. If that is null, the outcome shows the oldest ones instead: see
-     * {@link dev.gramme.protocol.core.UnsentChanges}.
+     * {@link dev.gramme.protocol.core.history.UnsentChanges}.
      *
      * @param maxBytes of the changes to show, even if that leaves none; 0 for the answer of version 0.4
      */

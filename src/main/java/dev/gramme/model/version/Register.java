@@ -140,7 +140,12 @@ public record Register(
         return one.with(null)
                 .merge(other.with(null))
                 .with(new Register(
-                        first.accepted, promised, requests, lock, changes, first.preConsensusHistory.join(second.preConsensusHistory)));
+                        first.accepted,
+                        promised,
+                        requests,
+                        lock,
+                        changes,
+                        first.preConsensusHistory.join(second.preConsensusHistory)));
     }
 
     @Override

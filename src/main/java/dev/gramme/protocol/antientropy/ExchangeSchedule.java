@@ -8,7 +8,7 @@ import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.report.ExchangeStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

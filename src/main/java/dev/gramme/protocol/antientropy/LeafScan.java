@@ -2,9 +2,9 @@ package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.replica.OwnedStates;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.gramme.protocol.antientropy;
 
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.PolledPage;
 import java.util.Arrays;
 import java.util.BitSet;

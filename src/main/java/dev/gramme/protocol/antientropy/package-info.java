@@ -30,9 +30,9 @@
  * same data, whichever of them had lost what, and without any read. Writes during an exchange do no harm: all that an
  * exchange does is merge, which may be repeated, and the next exchange finds what this one missed.
  *
- * <p><b>Rebuilding.</b> If a node has lost part of a partition ({@link dev.gramme.protocol.core.IncompletePartitions}),
- * it compares that partition with all other owners, before any other. Then its answers count for readers again. {@code
- * PartitionRebuild} explains why that is enough.
+ * <p><b>Rebuilding.</b> If a node has lost part of a partition
+ * ({@link dev.gramme.protocol.core.replica.IncompletePartitions}), it compares that partition with all other owners,
+ * before any other. Then its answers count for readers again. {@code PartitionRebuild} explains why that is enough.
  *
  * <p><b>Limits.</b> An exchange keeps the keys of about one message in memory, and the budget of background work admits
  * each of its steps. Both sides check that they own the partition by the settled ring.

@@ -8,12 +8,12 @@ import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -216,8 +216,8 @@ public final class BackupReader {
     private BackupReply complete(int partition, BackupPage page, PurgeFence fence, EventContext context) {
         // The partition may have lost data while the page was being read, and the backup would take a page with gaps
         // for complete. So the status is checked only now.
-        ReplicaStatus status =
-                ReplicaCondition.status(self, partition, context.cluster().view().topology(), incompletePartitions);
+        ReplicaStatus status = ReplicaCondition.status(
+                self, partition, context.cluster().view().topology(), incompletePartitions);
         return status == ReplicaStatus.OK ? answer(partition, page, fence, context) : BackupReply.refused(status);
     }
 }

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.antientropy.LeafScan;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.replica.OwnedStates;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.ReplicaStore;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.gramme.protocol.backup;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.Locale;
 import java.util.stream.Stream;

@@ -15,7 +15,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.client.LocalClient;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Shard;

@@ -3,7 +3,7 @@ package dev.gramme.protocol.changes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.core.history.ValueChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

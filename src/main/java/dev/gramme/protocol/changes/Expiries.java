@@ -10,7 +10,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.history.UnsentChanges;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;

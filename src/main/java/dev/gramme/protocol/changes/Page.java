@@ -8,7 +8,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.codec.FieldCodec;
-import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.core.history.ValueChange;
 import dev.gramme.protocol.message.Shard;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.changes.ChangesOutcome.Event;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.core.history.ValueChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -16,7 +16,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.changes.WaitingKeys.Waiting;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.core.history.ValueChange;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;

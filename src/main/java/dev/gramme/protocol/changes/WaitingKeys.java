@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.history.UnsentChanges;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -50,12 +50,12 @@
  *
  * <h2>History</h2>
  *
- * <p>The proposer of a strong key adds each change to the key's {@linkplain dev.gramme.protocol.core.UnsentChanges
- * unsent changes}, and an owner that knows of the history accepts no state from a proposer that does not. The publisher
- * reads the changes from a majority ({@link PageFill}), as an accepted write may never be decided. It trims the changes
- * of page n from their keys <em>before</em> it reads any key for page n + 1. Otherwise it could repeat what a second
- * publisher of the shard, a <em>rival</em>, has just published. A state with unsent changes is not purged, nor is an
- * expired value ({@link Expiries}).
+ * <p>The proposer of a strong key adds each change to the key's
+ * {@linkplain dev.gramme.protocol.core.history.UnsentChanges unsent changes}, and an owner that knows of the history
+ * accepts no state from a proposer that does not. The publisher reads the changes from a majority ({@link PageFill}),
+ * as an accepted write may never be decided. It trims the changes of page n from their keys <em>before</em> it reads
+ * any key for page n + 1. Otherwise it could repeat what a second publisher of the shard, a <em>rival</em>, has just
+ * published. A state with unsent changes is not purged, nor is an expired value ({@link Expiries}).
  *
  * <p>Writers are faster than a publisher, so they are held back in two ways. The writes of a key with a page's worth of
  * unsent changes wait at its proposer for the next trim. And a publisher whose keys wait too long has all proposers

@@ -87,8 +87,8 @@ public final class CommandCodec {
 
     private static final Quorum[] QUORUMS = Quorum.values();
 
-    private static final List<RequestOptions.Duplicate> DUPLICATES =
-            List.of(RequestOptions.Duplicate.FIRST, RequestOptions.Duplicate.FURTHER, RequestOptions.Duplicate.REMINDER);
+    private static final List<RequestOptions.Duplicate> DUPLICATES = List.of(
+            RequestOptions.Duplicate.FIRST, RequestOptions.Duplicate.FURTHER, RequestOptions.Duplicate.REMINDER);
 
     private CommandCodec() {}
 

@@ -2,8 +2,8 @@ package dev.gramme.protocol.codec;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.protocol.message.DiskEpoch;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.cluster.DiskEpoch;
 
 /** Encodes a {@link DiskEpoch}, and the message that carries two of them. */
 public final class DiskEpochCodec {

@@ -4,12 +4,12 @@ import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.IdentityReport;
-import dev.gramme.protocol.message.RingSnapshot;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.Gossip;
+import dev.gramme.protocol.message.cluster.IdentityReport;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
@@ -180,7 +180,8 @@ public final class GossipCodec {
         long lineage = format >= Formats.LINEAGES ? in.int64("lineage") : 0;
         AccessKeyTable accessKeys =
                 format >= Formats.ACCESS_KEYS && in.flag("access keys") ? AccessKeyCodec.read(in, format) : null;
-        IdentityReport identityReport = format >= Formats.CLUSTER_IDS && in.flag("a provenance") ? readIdentityReport(in) : null;
+        IdentityReport identityReport =
+                format >= Formats.CLUSTER_IDS && in.flag("a provenance") ? readIdentityReport(in) : null;
         if (format >= Formats.EVICTIONS && ring != null) {
             ring = RingSnapshotCodec.readEvictions(in, ring);
         }

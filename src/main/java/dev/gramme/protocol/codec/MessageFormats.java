@@ -28,11 +28,11 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.List;
 
 /**

@@ -162,7 +162,8 @@ final class MessageTypes {
         row(64, Message.ClockRequest.class, Formats.CLOCKS, MEMBERS)
                 .codec(ClockCodec::writeRequest, ClockCodec::readRequest),
         row(65, Message.ClockReply.class, Formats.CLOCKS, MEMBERS).codec(ClockCodec::writeReply, ClockCodec::readReply),
-        row(73, Message.DiskEpochs.class, Formats.DISK_EPOCHS, MEMBERS).codec(DiskEpochCodec::write, DiskEpochCodec::read),
+        row(73, Message.DiskEpochs.class, Formats.DISK_EPOCHS, MEMBERS)
+                .codec(DiskEpochCodec::write, DiskEpochCodec::read),
 
         // Transfers
         row(10, Message.PullPartition.class, Formats.FIRST, TRANSFERS)

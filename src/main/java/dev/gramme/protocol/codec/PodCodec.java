@@ -4,7 +4,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.cluster.PodStatus;
 
 /**
  * Encodes a {@link Message.PodPoll}, by which nodes with {@code --follow} coordinate scaling to the <i>size</i>, the

@@ -3,7 +3,7 @@ package dev.gramme.protocol.codec;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.cluster.NodeLoad;
 
 /** Encodes the messages by which nodes ask each other for their load and for reports. */
 final class ReportCodec {

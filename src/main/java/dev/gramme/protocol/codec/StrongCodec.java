@@ -100,7 +100,8 @@ final class StrongCodec {
             out.count(StateCodec.CHANGES_MARKER).bytes(register.changes());
         }
         if (register.hasPreConsensusHistory()) {
-            ContextCodec.writeContext(out.count(StateCodec.PRE_CONSENSUS_HISTORY_MARKER), register.preConsensusHistory());
+            ContextCodec.writeContext(
+                    out.count(StateCodec.PRE_CONSENSUS_HISTORY_MARKER), register.preConsensusHistory());
             ContextCodec.writeRanges(out, register.preConsensusHistory());
         }
     }

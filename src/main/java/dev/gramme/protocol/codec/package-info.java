@@ -46,7 +46,7 @@
  *   <li><b>Format 2</b> adds the expiry of values ({@link dev.gramme.model.request.TimeToLive}), the lineage of a ring,
  *       and the messages of anti-entropy.
  *   <li><b>Format 3</b> adds answers from owners whose partition is incomplete ({@link
- *       dev.gramme.protocol.core.IncompletePartitions}).
+ *       dev.gramme.protocol.core.replica.IncompletePartitions}).
  *   <li><b>Format 4</b> adds fences ({@link dev.gramme.protocol.core.PurgeFences}) and the messages of purge rounds.
  *   <li><b>Format 5</b> adds the run of the receiver for which a forwarded put is meant. Members that understand it
  *       begin their fences with a time ({@link dev.gramme.model.version.PurgeFence}).

@@ -56,9 +56,13 @@ public final class FormatDowngrade {
         Message plain = understands < Formats.LOST_PARTITIONS ? withoutLosses(message) : message;
         if (understands < Formats.HEDGED_WRITES && MessageCodec.formatOf(plain) >= Formats.HEDGED_WRITES) {
             plain = convert(
-                    plain, VersionSet::withoutResentWrites, FormatDowngrade::asFirstDuplicate, UnaryOperator.identity());
+                    plain,
+                    VersionSet::withoutResentWrites,
+                    FormatDowngrade::asFirstDuplicate,
+                    UnaryOperator.identity());
         }
-        if (understands < Formats.PRE_CONSENSUS_HISTORIES && MessageCodec.formatOf(plain) >= Formats.PRE_CONSENSUS_HISTORIES) {
+        if (understands < Formats.PRE_CONSENSUS_HISTORIES
+                && MessageCodec.formatOf(plain) >= Formats.PRE_CONSENSUS_HISTORIES) {
             plain = withoutPreConsensusHistories(plain);
         }
         return withOlderContents(plain, understands);
@@ -86,7 +90,12 @@ public final class FormatDowngrade {
                         m.page().last());
                 yield new ListReply.Keys(m.id(), m.status(), names, m.fence());
             }
-            default -> convert(message, Register::withoutPreConsensusHistory, UnaryOperator.identity(), UnaryOperator.identity());
+            default ->
+                convert(
+                        message,
+                        Register::withoutPreConsensusHistory,
+                        UnaryOperator.identity(),
+                        UnaryOperator.identity());
         };
     }
 

@@ -1,10 +1,10 @@
 package dev.gramme.protocol.compat;
 
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.IdentityReport;
-import dev.gramme.protocol.message.IdentityReport.Fact;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.IdentityReport;
+import dev.gramme.protocol.message.cluster.IdentityReport.Fact;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 

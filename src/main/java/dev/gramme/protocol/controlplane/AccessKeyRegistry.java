@@ -13,7 +13,7 @@ import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
-import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

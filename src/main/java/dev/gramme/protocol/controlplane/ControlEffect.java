@@ -14,7 +14,7 @@ import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Effects;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.SortedMap;

@@ -17,11 +17,11 @@ import dev.gramme.protocol.membership.MembershipEffects;
 import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.StartupRefusal;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.IdentityReport;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.Gossip;
+import dev.gramme.protocol.message.cluster.IdentityReport;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -392,7 +392,8 @@ final class ControlMessageHandler implements MembershipEffects {
     @Override
     public void contact(String address, boolean withAllMembers) {
         Message.Sync introduction = tables.introduction(null, withAllMembers, EXCHANGE_REPLIES);
-        effects.add(new ControlEffect.Contact(address, introduction.withIdentityReport(admission.identityReportFor(address))));
+        effects.add(new ControlEffect.Contact(
+                address, introduction.withIdentityReport(admission.identityReportFor(address))));
     }
 
     @Override

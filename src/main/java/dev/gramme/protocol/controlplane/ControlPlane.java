@@ -31,9 +31,9 @@ import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.membership.StoredAddresses;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -359,7 +359,9 @@ public final class ControlPlane {
                 || command instanceof ClusterCommand.Commit
                 || command instanceof ClusterCommand.Follow;
         ControlMessageHandler messages = messages(now);
-        return plans ? ring.claimRequest(command, new TreeMap<>(messages.swim().descriptors()), liveness(messages)) : null;
+        return plans
+                ? ring.claimRequest(command, new TreeMap<>(messages.swim().descriptors()), liveness(messages))
+                : null;
     }
 
     /** Hands over the result of a {@link #claimRequest}. */

@@ -3,9 +3,9 @@ package dev.gramme.protocol.controlplane;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.MemberDescriptor.ServingState;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor.ServingState;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.Objects;
 
 /**

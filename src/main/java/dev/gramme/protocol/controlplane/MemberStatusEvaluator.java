@@ -13,9 +13,9 @@ import dev.gramme.protocol.membership.Discovery;
 import dev.gramme.protocol.membership.MemberStatus;
 import dev.gramme.protocol.membership.MemberWarnings;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.MemberDescriptor.ServingState;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor.ServingState;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -62,7 +62,8 @@ public final class MemberStatusEvaluator {
         SortedSet<NodeId> serving = topology.requiredMembers();
         for (NodeId id : topology.members()) {
             livenessForRouting.put(
-                    id, serving.contains(id) && servingState(id) == ServingState.SERVING ? liveness(id) : Liveness.DOWN);
+                    id,
+                    serving.contains(id) && servingState(id) == ServingState.SERVING ? liveness(id) : Liveness.DOWN);
         }
         livenessForRouting.put(settings.self(), liveness(settings.self()));
         return livenessForRouting;
@@ -99,7 +100,11 @@ public final class MemberStatusEvaluator {
     }
 
     public ClusterSnapshot snapshot(
-            MemberWarnings memberWarnings, RingStatus ring, String clusterId, RejectedPeers rejectedPeers, long nowNanos) {
+            MemberWarnings memberWarnings,
+            RingStatus ring,
+            String clusterId,
+            RejectedPeers rejectedPeers,
+            long nowNanos) {
         SortedMap<NodeId, String> addresses = discovery.addresses();
         addresses.put(settings.self(), settings.bridge());
         List<MemberState> states = new ArrayList<>();

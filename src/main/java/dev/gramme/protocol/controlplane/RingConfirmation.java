@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
@@ -50,7 +50,8 @@ final class RingConfirmation {
 
     /** @param descriptors what the members say of themselves */
     boolean isCurrent(Topology topology, Collection<MemberDescriptor> descriptors) {
-        return !isOutdated(topology, descriptors) && isConfirmed(topology.settled().memberIds());
+        return !isOutdated(topology, descriptors)
+                && isConfirmed(topology.settled().memberIds());
     }
 
     /**

@@ -9,10 +9,10 @@ import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.rollback.RollbackCheck;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.MemberDescriptor.ServingState;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor.ServingState;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -145,7 +145,9 @@ final class ViewPublisher {
                 && sites.isConfirmed() == view.sites().isConfirmed();
         // The rest of the view follows from the topology, the members' descriptors and the disputes.
         RejectedPeers rejectedPeers = messages.admission().rejectedPeers();
-        if (seemsSame && rejectedPeers.equals(lastRejectedPeers) && messages.swim().changes() == lastViewChange) {
+        if (seemsSame
+                && rejectedPeers.equals(lastRejectedPeers)
+                && messages.swim().changes() == lastViewChange) {
             return;
         }
         lastViewChange = messages.swim().changes();
@@ -213,7 +215,8 @@ final class ViewPublisher {
             // come from another cluster's node with the same name, so it gets no boot id, and its messages are held
             // back.
             boolean hasBeenUp = view.bootId(id) != 0 || swim.isAlive(id) || swim.silenceNanos(id) >= 0;
-            bootIds.put(id, hasBeenUp && !messages.admission().isRejected(descriptor.bootId()) ? descriptor.bootId() : 0);
+            bootIds.put(
+                    id, hasBeenUp && !messages.admission().isRejected(descriptor.bootId()) ? descriptor.bootId() : 0);
         });
         bootIds.put(settings.self(), settings.bootId());
         return bootIds;

@@ -12,7 +12,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.client.InternalClient;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,10 +2,10 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.core.hedge.Backlog;
 import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.core.hedge.RequestKind;
+import dev.gramme.protocol.core.replica.LocalReplica;
 
 /**
  * The collaborators and the state that all requests of one data loop share. {@code Coordinator} creates it once, and

@@ -14,9 +14,9 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.LocalReplica;
-import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.core.RetiredBuckets;
+import dev.gramme.protocol.core.replica.LocalReplica;
+import dev.gramme.protocol.core.replica.ReadResult;
 import dev.gramme.protocol.deletion.BackgroundDelete;
 import org.jspecify.annotations.Nullable;
 

@@ -10,8 +10,8 @@ import java.util.Map;
 
 /**
  * Remembers which replicas have lately answered that their copy of a partition is
- * {@linkplain dev.gramme.protocol.core.IncompletePartitions incomplete}, for example after the loss of a disk. Such
- * answers do not count towards R, so for one second reads ask these replicas after all other owners.
+ * {@linkplain dev.gramme.protocol.core.replica.IncompletePartitions incomplete}, for example after the loss of a disk.
+ * Such answers do not count towards R, so for one second reads ask these replicas after all other owners.
  */
 public final class IncompleteReplicas {
     static final int REMEMBERED_MILLIS = 1_000;

@@ -6,7 +6,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.Objects;

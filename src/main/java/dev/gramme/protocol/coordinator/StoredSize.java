@@ -4,7 +4,7 @@ import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.replica.ReadResult;
 
 /**
  * Measures the values that this node stores for a key. A request holds them in memory, so it charges their size to its

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.StateDelta;
 import java.util.List;

@@ -11,6 +11,9 @@
  * {@link WriteWaiter} for the {@link WriteId} that it gets. When the event has been handled, the runtime appends the
  * {@link Mutation} to the commit log. A later event reports that it is durable, and only then does the waiter ask for
  * the acknowledgement to be sent to n1.
+ *
+ * <p>The subpackages hold what only some state machines need, such as the ports to the local {@code replica}, the
+ * {@code client} for a node's own requests, and the budgets of {@code background} work.
  */
 @NullMarked
 package dev.gramme.protocol.core;

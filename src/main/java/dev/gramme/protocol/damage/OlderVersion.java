@@ -3,7 +3,7 @@ package dev.gramme.protocol.damage;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

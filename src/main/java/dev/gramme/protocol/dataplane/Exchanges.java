@@ -7,12 +7,12 @@ import dev.gramme.protocol.antientropy.ExchangeLimits;
 import dev.gramme.protocol.antientropy.ExchangeResponder;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.antientropy.TreeBuildQueue;
-import dev.gramme.protocol.filetransfer.FileTransfers;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundBudgets;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundBudgets;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.filetransfer.FileTransfers;
 
 /**
  * Creates and ticks the anti-entropy components of one data plane. The {@link ExchangeInitiator} runs the exchanges

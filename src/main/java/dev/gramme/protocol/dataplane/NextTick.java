@@ -1,9 +1,9 @@
 package dev.gramme.protocol.dataplane;
 
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundBudgets;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
 

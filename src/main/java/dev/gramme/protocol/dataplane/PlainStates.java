@@ -3,7 +3,7 @@ package dev.gramme.protocol.dataplane;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.history.UnsentChanges;
 import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.protocol.transaction.Sweep;

@@ -8,7 +8,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 
 /**
  * Refuses puts for a moment after this process was paused (by SIGSTOP or a garbage collector).

@@ -9,9 +9,9 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.InternalClient;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.client.InternalClient;
+import dev.gramme.protocol.core.client.LocalClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -205,7 +205,8 @@ public final class BackgroundDeletes {
                 failed -> then.accept(refused(failed)));
     }
 
-    private void begin(String id, KeyRange range, int r, List<DeleteJobStore.Entry> replaced, Consumer<DeleteAnswer> then) {
+    private void begin(
+            String id, KeyRange range, int r, List<DeleteJobStore.Entry> replaced, Consumer<DeleteAnswer> then) {
         client.list(new ListCommand.Dots(0), (outcome, now) -> {
             switch (outcome) {
                 case ListOutcome.Dots dots

@@ -17,7 +17,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
-import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.client.InternalClient;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;

@@ -4,14 +4,14 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.pending.DeferredRequests;
 import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.FilePiece;
 import dev.gramme.protocol.message.FileRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -177,7 +177,9 @@ public final class FileSender {
             event.out().send(from, refusal(request, status, event));
             return;
         }
-        long transferId = request.transferId() == FileRequest.NEW_TRANSFER ? open(request.partition(), event) : request.transferId();
+        long transferId = request.transferId() == FileRequest.NEW_TRANSFER
+                ? open(request.partition(), event)
+                : request.transferId();
         Session session = sessions.get(transferId);
         if (session == null) {
             event.out().send(from, refusal(request, ReplicaStatus.OUTDATED, event));

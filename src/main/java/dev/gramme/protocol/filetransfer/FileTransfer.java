@@ -4,15 +4,15 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.FilePiece;
 import dev.gramme.protocol.message.FileRequest;
 import dev.gramme.protocol.message.Message;
@@ -235,7 +235,11 @@ final class FileTransfer implements Requester {
         budget.used(piece.sizeBytes(), position.isEmpty() ? INSTALLATION_COST_BYTES : 0, event.nanos());
         listener.received(piece.sizeBytes(), event);
         FileTransferStore.Incoming target = file;
-        run(Step.WRITING, () -> target.add(new FileTransferStore.Piece(piece.parts(), piece.next())), this::written, event);
+        run(
+                Step.WRITING,
+                () -> target.add(new FileTransferStore.Piece(piece.parts(), piece.next())),
+                this::written,
+                event);
     }
 
     private void written(EventContext event) {
@@ -287,7 +291,8 @@ final class FileTransfer implements Requester {
     }
 
     private void beginAgain(EventContext event) {
-        FileTransferStore.Incoming next = ++failedTransfers < ATTEMPTS ? receiver.bulk().receive(partition) : null;
+        FileTransferStore.Incoming next =
+                ++failedTransfers < ATTEMPTS ? receiver.bulk().receive(partition) : null;
         if (next == null) {
             end(0, event);
             return;

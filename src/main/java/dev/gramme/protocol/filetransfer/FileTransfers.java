@@ -2,8 +2,8 @@ package dev.gramme.protocol.filetransfer;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.replica.FileTransferStore;
 import java.util.List;
@@ -91,7 +91,8 @@ public final class FileTransfers {
         }
         long ring = event.cluster().view().topology().settled().hash();
         FileTransfer.Route route = new FileTransfer.Route(partition, source, self, ring);
-        FileTransfer transfer = new FileTransfer(route, receiver, file, pieceBytes, requests.newGroup(), budget, listener, this);
+        FileTransfer transfer =
+                new FileTransfer(route, receiver, file, pieceBytes, requests.newGroup(), budget, listener, this);
         if (!transfer.isWanted(event)) {
             return false;
         }

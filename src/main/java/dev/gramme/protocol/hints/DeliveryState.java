@@ -1,7 +1,7 @@
 package dev.gramme.protocol.hints;
 
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.reads.PolledLoad;
 

@@ -2,7 +2,7 @@ package dev.gramme.protocol.hints;
 
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 
 /**
  * The collaborators that the delivery, the reassignment and the expiry of hints share.

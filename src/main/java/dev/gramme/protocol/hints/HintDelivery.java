@@ -8,12 +8,12 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ public final class HintDelivery {
 
         /**
          * Whether this node may have lost part of the partition ({@link
-         * dev.gramme.protocol.core.IncompletePartitions}).
+         * dev.gramme.protocol.core.replica.IncompletePartitions}).
          */
         boolean isIncomplete(int partition);
 

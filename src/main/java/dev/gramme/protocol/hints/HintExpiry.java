@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;

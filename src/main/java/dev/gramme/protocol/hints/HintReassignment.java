@@ -6,10 +6,10 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.report.MetricEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

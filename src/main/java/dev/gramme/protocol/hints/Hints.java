@@ -3,7 +3,7 @@ package dev.gramme.protocol.hints;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.HintedStates;
+import dev.gramme.protocol.core.replica.HintedStates;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;

@@ -8,7 +8,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 

@@ -10,14 +10,14 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.PolledLoad;
 import dev.gramme.protocol.core.reads.PolledPage;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.outbox.DeliveryQueue;
 import dev.gramme.protocol.outbox.EntryState;
@@ -189,7 +189,10 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                         true,
                         0,
                         RequestedChecks.valueOf(marker.level));
-                addUpdate(marker.marker, now.after(store.read(partition, marker.marker).latestTime()), added);
+                addUpdate(
+                        marker.marker,
+                        now.after(store.read(partition, marker.marker).latestTime()),
+                        added);
             }
         }
         return bytes;

@@ -2,8 +2,8 @@ package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.GossipCodec;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.Gossip;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.MemberDescriptor.ServingState;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor.ServingState;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +48,12 @@ final class Members {
     private long changes;
     private long changedNanos;
 
-    Members(MemberDescriptor localDescriptor, Timings timings, LocalHealth health, SplittableRandom random, long nowNanos) {
+    Members(
+            MemberDescriptor localDescriptor,
+            Timings timings,
+            LocalHealth health,
+            SplittableRandom random,
+            long nowNanos) {
         this.localDescriptor = localDescriptor;
         this.timings = timings;
         this.health = health;
@@ -207,7 +212,10 @@ final class Members {
         MemberDescriptor before = membershipTable.descriptor(id);
         boolean valid = CompatibilityCheck.rejection(descriptor).isEmpty();
         boolean room = before != null || membershipTable.size() < MAX_MEMBERS;
-        if (!valid || !room || removedMembers.covers(new Rumour.Alive(descriptor)) || !membershipTable.learn(descriptor)) {
+        if (!valid
+                || !room
+                || removedMembers.covers(new Rumour.Alive(descriptor))
+                || !membershipTable.learn(descriptor)) {
             return;
         }
         if (before == null) {

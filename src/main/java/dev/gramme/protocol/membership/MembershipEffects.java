@@ -1,8 +1,8 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,8 +2,8 @@ package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Hashes;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -144,7 +144,9 @@ final class MembershipTable {
         long name = Hashes.fnv(Hashes.FNV_BASIS, id.name());
         long descriptorHash = mix(mix(name ^ descriptor.incarnation()) + descriptor.bootId());
         Rumour.Accused accused = accusation(id);
-        return accused == null ? descriptorHash : mix(descriptorHash + 2 * accused.incarnation() + (accused.down() ? 1 : 0));
+        return accused == null
+                ? descriptorHash
+                : mix(descriptorHash + 2 * accused.incarnation() + (accused.down() ? 1 : 0));
     }
 
     /** The finaliser of MurmurHash3: each bit of the argument changes about half the bits of the result. */

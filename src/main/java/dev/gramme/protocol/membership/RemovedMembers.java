@@ -1,7 +1,7 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,10 +1,10 @@
 package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.Gossip;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;

@@ -12,7 +12,8 @@ import dev.gramme.model.version.Bytes;
  * @param heldBytes how much of the partition the sender has already. The owner declines a new copy unless it has much
  *     more
  */
-public record FileRequest(long id, int partition, long ring, long transferId, Bytes position, int maxBytes, long heldBytes)
+public record FileRequest(
+        long id, int partition, long ring, long transferId, Bytes position, int maxBytes, long heldBytes)
         implements Message.PartitionRequest {
     public static final long NEW_TRANSFER = 0;
 }

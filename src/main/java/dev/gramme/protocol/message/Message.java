@@ -13,6 +13,13 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.message.cluster.DiskEpoch;
+import dev.gramme.protocol.message.cluster.Gossip;
+import dev.gramme.protocol.message.cluster.IdentityReport;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.NodeLoad;
+import dev.gramme.protocol.message.cluster.PodStatus;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -534,7 +541,16 @@ public sealed interface Message
         /** @param keys null to leave them out */
         public Sync withAccessKeys(@Nullable AccessKeyTable keys) {
             return new Sync(
-                    cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, keys, identityReport);
+                    cluster,
+                    partitions,
+                    replicas,
+                    lineage,
+                    answersToFollow,
+                    gossip,
+                    ring,
+                    buckets,
+                    keys,
+                    identityReport);
         }
     }
 

@@ -8,6 +8,9 @@
  * {@link Message.CoordinatePut}. n1 stores the new state, and sends it to n2 and n3 in a {@link Message.ReplicaPut}.
  * With its own write and the {@link Message.ReplicaPutReply} of n2, it has its quorum, and answers n4 with a
  * {@link Message.CoordinatePutReply}.
+ *
+ * <p>All messages are in this one package, because their interface is sealed. The values with which they describe
+ * members and rings are in {@code cluster}.
  */
 @NullMarked
 package dev.gramme.protocol.message;

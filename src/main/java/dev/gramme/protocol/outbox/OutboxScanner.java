@@ -2,9 +2,9 @@ package dev.gramme.protocol.outbox;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

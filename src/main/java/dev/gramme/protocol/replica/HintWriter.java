@@ -8,10 +8,10 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.report.MetricEvent;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,8 @@ final class HintWriter {
         }
         return pointer
                 ? VersionSet.EMPTY
-                : UnorderedWrites.mergeHints(stateView.owned(partition, key), state).applyPolicy(policy);
+                : UnorderedWrites.mergeHints(stateView.owned(partition, key), state)
+                        .applyPolicy(policy);
     }
 
     /** Returns the mutation that stores the {@link #hint}. */

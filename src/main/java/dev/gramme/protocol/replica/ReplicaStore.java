@@ -7,7 +7,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.replica.OwnedStates;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -68,8 +68,9 @@ final class SteadyPage {
             KeyPage page = withLoadedStates(listed.page());
             boolean votes = couldVote && mayVote(cluster) && store.generation(partition) == generation;
             List<KeyPage.ListedKey> keys = page.keys().stream()
-                    .map(key ->
-                            votes && isSmall(key) && stateView.isDurableSince(sequence, keyOf(key)) ? key : key.nameOnly())
+                    .map(key -> votes && isSmall(key) && stateView.isDurableSince(sequence, keyOf(key))
+                            ? key
+                            : key.nameOnly())
                     .toList();
             return new ListReply.Keys(listed.id(), listed.status(), new KeyPage(keys, page.last()), listed.fence());
         } catch (StoreBrokenException alreadyReported) {

@@ -15,8 +15,8 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.report.MetricEvent;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -59,7 +59,9 @@ public final class UnorderedWrites {
     public static VersionSet rememberingPreConsensusHistory(VersionSet proposal, VersionSet latest, ClusterView view) {
         boolean isSupported =
                 view.mayUse(Formats.PRE_CONSENSUS_HISTORIES, Register.of(latest).hasPreConsensusHistory());
-        return isSupported ? Register.withPreConsensusHistory(proposal, Register.preConsensusHistoryAfter(latest)) : proposal;
+        return isSupported
+                ? Register.withPreConsensusHistory(proposal, Register.preConsensusHistoryAfter(latest))
+                : proposal;
     }
 
     /**
@@ -105,7 +107,8 @@ public final class UnorderedWrites {
             NodeId self, Version unordered, Mutation.SetState result, ClusterState cluster) {
         int partition = result.partition();
         Key key = keyOfCopy(result.key(), unordered.dot(), cluster.view().ring());
-        VersionSet copy = Register.alone(new Version(COPY, unordered.time(), contentOfCopy(result.key(), unordered.content())));
+        VersionSet copy =
+                Register.alone(new Version(COPY, unordered.time(), contentOfCopy(result.key(), unordered.content())));
         Topology topology = cluster.view().topology();
         List<Mutation> copies = new ArrayList<>();
         for (NodeId owner : topology.owners(partition)) {
@@ -140,7 +143,8 @@ public final class UnorderedWrites {
             metadata.put(DELETED, "true");
             return new Content(false, Bytes.EMPTY, "application/octet-stream", metadata, Bytes.EMPTY);
         }
-        return new Content(false, unordered.value(), unordered.contentType(), metadata, Bytes.EMPTY, unordered.expiresMillis());
+        return new Content(
+                false, unordered.value(), unordered.contentType(), metadata, Bytes.EMPTY, unordered.expiresMillis());
     }
 
     private static String percentEncoded(Bytes name) {

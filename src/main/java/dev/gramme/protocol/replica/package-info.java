@@ -22,9 +22,9 @@
  * has lost some. The node then continues as a new actor.
  *
  * <p><b>Incomplete partitions.</b> A node that may have lost part of a partition ({@link
- * dev.gramme.protocol.core.IncompletePartitions}) still accepts writes and creates versions: its actor is new, and a
- * version covers only what its writer has seen, here or elsewhere. It tells readers that its answer may be incomplete,
- * because R + W &gt; N relies on owners that hold all that they have acknowledged.
+ * dev.gramme.protocol.core.replica.IncompletePartitions}) still accepts writes and creates versions: its actor is new,
+ * and a version covers only what its writer has seen, here or elsewhere. It tells readers that its answer may be
+ * incomplete, because R + W &gt; N relies on owners that hold all that they have acknowledged.
  *
  * <p><b>Ownership.</b> A node that owns the partition by neither ring stores nothing as an owner, and tells the sender
  * so. Its hints for other nodes survive when a change of the ring makes an owner a fallback or a fallback an owner

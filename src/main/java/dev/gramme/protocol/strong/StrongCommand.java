@@ -14,7 +14,7 @@ import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.put.ForwardedCommand;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 
 /**
  * A command for a strong key, from its arrival at the proposer until it is answered. This class keeps its deadline and

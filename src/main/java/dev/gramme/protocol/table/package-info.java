@@ -16,7 +16,7 @@
  * </ol>
  *
  * <p>The scanning node's confirmed time decides what has expired. A search that falls behind hurries, and in the end
- * slows writers down ({@link dev.gramme.protocol.core.pace.ReclaimPace}).
+ * slows writers down ({@link dev.gramme.protocol.core.background.ReclaimPace}).
  *
  * <p>For example, a session expires at 12:00, and n1 is the first owner of its partition. At 12:01, n1 lists the
  * session from its own replica, reads it from the owners, and confirms that the table still has expiry enabled.

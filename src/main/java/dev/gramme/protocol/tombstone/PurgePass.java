@@ -2,9 +2,9 @@ package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.pace.ReclaimPace;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.ReclaimPace;
 import org.jspecify.annotations.Nullable;
 
 /**

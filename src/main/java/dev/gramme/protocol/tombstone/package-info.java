@@ -95,10 +95,10 @@
  *   <li>promises the fence, and takes it as its purged fence if it owns the partition.
  * </ul>
  *
- * <p>An owner's partition is then {@linkplain dev.gramme.protocol.core.IncompletePartitions incomplete} until it has
- * been compared with all other owners. The record is small enough for the queue of a busy log; where more hints must
- * go, the first of them are dropped by records of their own. If the log refuses the record, the data is visible again
- * and the node retries after a second, without delaying other partitions.
+ * <p>An owner's partition is then {@linkplain dev.gramme.protocol.core.replica.IncompletePartitions incomplete} until
+ * it has been compared with all other owners. The record is small enough for the queue of a busy log; where more hints
+ * must go, the first of them are dropped by records of their own. If the log refuses the record, the data is visible
+ * again and the node retries after a second, without delaying other partitions.
  *
  * <p>A crash can bring dropped hints back. So a node promises nothing for a partition until every drop of a hint is on
  * its disk. If the log has refused one, the node waits for a checkpoint that began afterwards.

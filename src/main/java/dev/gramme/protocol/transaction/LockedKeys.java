@@ -12,7 +12,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Version;
-import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.client.InternalClient;
 import dev.gramme.protocol.strong.LockedValue;
 import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.core.FanOut;
+import dev.gramme.protocol.core.client.FanOut;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

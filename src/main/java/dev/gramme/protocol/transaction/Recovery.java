@@ -8,7 +8,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.TransactionMessage.LockedKey;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

@@ -14,7 +14,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.client.InternalClient;
 import java.util.ArrayList;
 import java.util.List;
 

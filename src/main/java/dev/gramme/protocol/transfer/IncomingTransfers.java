@@ -7,14 +7,14 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.antientropy.LossCheck;
 import dev.gramme.protocol.antientropy.TreeBuildQueue;
-import dev.gramme.protocol.filetransfer.FileTransfers;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
+import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;
@@ -174,7 +174,8 @@ public final class IncomingTransfers {
                 active.put(partition, transfer);
                 // Only a new owner tries to fetch the whole file first. An owner that stays has most of the data.
                 if (topology.gains(self, partition)
-                        && fileTransfers.start(partition, transfer.source(), budget(event), new ByFile(transfer), event)) {
+                        && fileTransfers.start(
+                                partition, transfer.source(), budget(event), new ByFile(transfer), event)) {
                     transfer.fileTransferBegins();
                 }
                 proceed(transfer, event);

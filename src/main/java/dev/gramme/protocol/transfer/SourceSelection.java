@@ -1,7 +1,7 @@
 package dev.gramme.protocol.transfer;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;

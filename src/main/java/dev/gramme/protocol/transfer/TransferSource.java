@@ -9,13 +9,13 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.LeafScan;
 import dev.gramme.protocol.antientropy.TreeBuildQueue;
 import dev.gramme.protocol.codec.StateCodec;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.pending.DeferredRequests;
 import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -159,7 +159,8 @@ public final class TransferSource {
                             Message.StatesPage answer = page.get()
                                     .map(found -> found.answering(
                                             request, fence, at.cluster().purgeFences()))
-                                    .map(found -> wasIncomplete || isIncomplete(partition, at) ? incomplete(found) : found)
+                                    .map(found ->
+                                            wasIncomplete || isIncomplete(partition, at) ? incomplete(found) : found)
                                     .orElseGet(() -> refused(request.id(), ReplicaStatus.STORAGE_BROKEN));
                             send(from, answer, budget, at);
                         },

@@ -2,9 +2,9 @@ package dev.gramme.protocol.transfer;
 
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.IncompletePartitions;
-import dev.gramme.protocol.core.OwnedStates;
-import dev.gramme.protocol.core.StateComparison;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
+import dev.gramme.protocol.core.replica.OwnedStates;
+import dev.gramme.protocol.core.replica.StateComparison;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -34,8 +34,8 @@
  * <ul>
  *   <li>If a source can't read its store for some time, the node reports it and asks all other owners in its place.
  *       {@link dev.gramme.model.ring.Topology#otherSources} explains why that is enough.
- *   <li>The pages of an {@linkplain dev.gramme.protocol.core.IncompletePartitions incomplete} source count only after
- *       it has been compared with all other owners that the change does not exclude. This also happens during the
+ *   <li>The pages of an {@linkplain dev.gramme.protocol.core.replica.IncompletePartitions incomplete} source count only
+ *       after it has been compared with all other owners that the change does not exclude. This also happens during the
  *       change. If it is impossible, for example because the source's disk is full, the node asks all remaining owners
  *       for what they have left. Together they hold at least as much.
  *   <li>If a source has purged tombstones and this node does not know of that purge ({@code tombstone}), the node first
@@ -43,9 +43,9 @@
  * </ul>
  *
  * <p><b>Throttling.</b> The new owner limits how many partitions it copies at a time, and the size of a page. Both
- * sides yield to clients ({@link dev.gramme.protocol.core.BackgroundBudget}). The new owner asks later and for less;
- * the source sends smaller pages and lets requests wait. A request that has waited for half of its timeout is answered
- * with "ask later", so a transfer also succeeds at the lowest rate.
+ * sides yield to clients ({@link dev.gramme.protocol.core.background.BackgroundBudget}). The new owner asks later and
+ * for less; the source sends smaller pages and lets requests wait. A request that has waited for half of its timeout is
+ * answered with "ask later", so a transfer also succeeds at the lowest rate.
  *
  * <p><b>Dropping.</b> While the ring does not change, {@link PartitionCleanup} drops the partitions
  * that this node does not own, once their owners have the data ({@code HandoffBeforeDrop}). The node then continues as

@@ -30,7 +30,7 @@ public interface AntiEntropy {
     /** The number of incomplete partitions that this node owns. */
     int partitionsIncomplete();
 
-    /** The {@linkplain dev.gramme.protocol.core.IncompletePartitions lost} partitions that this node owns. */
+    /** The {@linkplain dev.gramme.protocol.core.replica.IncompletePartitions lost} partitions that this node owns. */
     List<Integer> lostPartitions();
 
     /** Declares what is left of the {@link #lostPartitions} intact, and returns them. Waits for the disk. */

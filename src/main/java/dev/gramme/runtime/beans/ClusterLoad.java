@@ -1,7 +1,7 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.cluster.NodeLoad;
 import io.smallrye.mutiny.Uni;
 import java.util.Optional;
 import java.util.SortedMap;

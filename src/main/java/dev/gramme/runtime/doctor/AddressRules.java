@@ -56,7 +56,8 @@ public final class AddressRules {
     }
 
     private boolean isFound(Probes.Target member) {
-        return answers.get(member.id()) instanceof Answer answer && answer.bootId().equals(member.run());
+        return answers.get(member.id()) instanceof Answer answer
+                && answer.bootId().equals(member.run());
     }
 
     private Optional<Probes.Target> memberBehind(Answer answer) {

@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
-import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.transport.HostAndPort;

@@ -36,7 +36,8 @@ final class RestartRules {
         for (Member member : evidence.ringMembers().toList()) {
             List<Long> ages = secondsSinceRestarts(member.id(), evidence);
             Restarts own = evidence.facts().get(member.id()) instanceof NodeFacts facts ? facts.restarts() : null;
-            boolean hasCrashed = own == null ? AbsenceStatus.of(member, evidence).isDown() : own.followsCrash();
+            boolean hasCrashed =
+                    own == null ? AbsenceStatus.of(member, evidence).isDown() : own.followsCrash();
             if (ages.size() < (hasCrashed ? MIN_LOOP : MIN_SLOW_CLEAN_LOOP)
                     && ages.stream().filter(age -> age < FAST_LOOP_SECONDS).count() < MIN_LOOP) {
                 continue;

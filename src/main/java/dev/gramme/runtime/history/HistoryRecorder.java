@@ -1,5 +1,6 @@
 package dev.gramme.runtime.history;
 
+import dev.gramme.rate.RateLimitedLog;
 import dev.gramme.runtime.beans.ClusterReports;
 import dev.gramme.runtime.beans.Doctor;
 import dev.gramme.runtime.beans.LocalNode;
@@ -7,7 +8,6 @@ import dev.gramme.runtime.beans.NodeClock;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.vitals.Vitals;
-import dev.gramme.transport.RateLimitedLog;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
-import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

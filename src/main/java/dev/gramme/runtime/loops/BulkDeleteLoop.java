@@ -2,7 +2,7 @@ package dev.gramme.runtime.loops;
 
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;

@@ -11,7 +11,7 @@ import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.SiteStatus;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.runtime.traffic.NodeTraffic;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.gramme.api.Json;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.cluster.NodeLoad;
 import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.ClusterReports;
 import io.smallrye.mutiny.Uni;

@@ -1,6 +1,6 @@
 package dev.gramme.runtime.loops;
 
-import dev.gramme.transport.burst.Burst;
+import dev.gramme.transport.Burst;
 import io.vertx.core.Context;
 import io.vertx.core.impl.ContextInternal;
 import java.util.ArrayList;

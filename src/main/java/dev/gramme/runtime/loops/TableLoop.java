@@ -7,7 +7,7 @@ import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.client.InternalClient;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.table.TableUpkeep;
 import dev.gramme.runtime.beans.NotReadyException;

@@ -8,7 +8,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.coordinator.Wait;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.client.LocalClient;
 import dev.gramme.runtime.traffic.RequestTrace;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

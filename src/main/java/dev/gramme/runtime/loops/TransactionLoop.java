@@ -4,7 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.transaction.Sweep;

@@ -1,8 +1,8 @@
 package dev.gramme.runtime.metrics;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.ExchangeReport;
-import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.report.ExchangeReport;
+import dev.gramme.protocol.core.report.ExchangeStatus;
 import dev.gramme.protocol.dataplane.DataEffect;
 import java.util.ArrayList;
 import java.util.Comparator;

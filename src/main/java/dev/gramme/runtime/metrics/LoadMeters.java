@@ -1,7 +1,7 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.protocol.message.NodeLoad;
-import dev.gramme.protocol.message.NodeLoad.RequestCount;
+import dev.gramme.protocol.message.cluster.NodeLoad;
+import dev.gramme.protocol.message.cluster.NodeLoad.RequestCount;
 import dev.gramme.runtime.failures.OperationTally;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;

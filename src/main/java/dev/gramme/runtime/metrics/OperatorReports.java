@@ -1,10 +1,10 @@
 package dev.gramme.runtime.metrics;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.core.report.PurgeReport;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.replica.UnorderedWrites;
-import dev.gramme.transport.RateLimitedLog;
+import dev.gramme.rate.RateLimitedLog;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -70,7 +70,9 @@ public final class OperatorReports {
 
     /** Returns a warning for a day after this node has saved a stray write. */
     public Optional<String> unorderedWrites() {
-        return System.nanoTime() - unorderedWritesShownUntilNanos < 0 ? Optional.of(UNORDERED_WRITES) : Optional.empty();
+        return System.nanoTime() - unorderedWritesShownUntilNanos < 0
+                ? Optional.of(UNORDERED_WRITES)
+                : Optional.empty();
     }
 
     public ExchangeStatistics repairs() {

@@ -1,6 +1,6 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.core.report.PurgeReport;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

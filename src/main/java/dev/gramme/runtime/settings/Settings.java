@@ -15,7 +15,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.dataplane.background.BackgroundPace;
-import dev.gramme.storage.Durability;
+import dev.gramme.storage.settings.Durability;
 import dev.gramme.transport.HostAndPort;
 import io.quarkus.runtime.configuration.MemorySize;
 import java.net.URI;

@@ -134,8 +134,9 @@ public final class Absences {
         histories.keySet().retainAll(members.keySet());
         Map<String, Absence> absent = new TreeMap<>();
         members.forEach((id, now) -> {
-            Absence absence =
-                    histories.computeIfAbsent(id, first -> new History()).sample(now, rejectionReasons.getOrDefault(id, ""));
+            Absence absence = histories
+                    .computeIfAbsent(id, first -> new History())
+                    .sample(now, rejectionReasons.getOrDefault(id, ""));
             if (!now.isUp && !absence.equals(Absence.SILENT)) {
                 absent.put(id.name(), absence);
             }

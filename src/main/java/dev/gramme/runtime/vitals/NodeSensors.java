@@ -2,9 +2,9 @@ package dev.gramme.runtime.vitals;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.index.PassProgress;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import dev.gramme.runtime.loops.BulkDeleteLoop;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.DataLoop;

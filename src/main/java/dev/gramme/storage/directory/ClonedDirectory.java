@@ -2,7 +2,7 @@ package dev.gramme.storage.directory;
 
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
-import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.gramme.storage.directory;
 
-import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;

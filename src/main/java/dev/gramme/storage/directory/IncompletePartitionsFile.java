@@ -2,7 +2,7 @@ package dev.gramme.storage.directory;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.gramme.storage.directory;
 
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

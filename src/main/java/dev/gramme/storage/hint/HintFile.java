@@ -2,17 +2,17 @@ package dev.gramme.storage.hint;
 
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.file.BrokenFileException;
-import dev.gramme.storage.file.RewriteRoom;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.PinnedVersion;
+import dev.gramme.storage.file.RewriteRoom;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.file.StateKeys.HintId;
+import dev.gramme.storage.file.StorageContext;
 import dev.gramme.storage.file.StoreRewrite;
 import dev.gramme.storage.memory.PackedMap;
 import java.io.Closeable;
@@ -253,8 +253,7 @@ public final class HintFile {
     }
 
     private StateFile open(StateFile.FileVersion version) {
-        return StateFile.open(
-                path, context.disk().storeName(path), version, CACHE_MEGABYTES, ROWS, context.buffers());
+        return StateFile.open(path, context.disk().storeName(path), version, CACHE_MEGABYTES, ROWS, context.buffers());
     }
 
     /** The valid version; null if there is none. */
@@ -429,7 +428,7 @@ public final class HintFile {
         validVersion = copied;
     }
 
-    /** As {@link dev.gramme.storage.partition.PartitionFileRescue#check}. */
+    /** As {@link dev.gramme.storage.partition.files.PartitionFileRescue#check}. */
     public boolean check() throws IOException {
         if (open instanceof StateFile seen && seen.held().isIntact()) {
             return false;

@@ -1,12 +1,12 @@
 package dev.gramme.storage.hint;
 
 import dev.gramme.model.version.Invariants;
-import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.BrokenFileException;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateCursor;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateFormat;
+import dev.gramme.storage.file.StorageContext;
 import dev.gramme.storage.file.StoreRewrite;
 import java.io.IOException;
 import java.nio.file.Files;

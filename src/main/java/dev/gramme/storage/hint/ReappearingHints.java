@@ -1,7 +1,7 @@
 package dev.gramme.storage.hint;
 
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.storage.PersistCallback;
+import dev.gramme.storage.log.PersistCallback;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

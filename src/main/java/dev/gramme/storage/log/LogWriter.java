@@ -1,12 +1,11 @@
 package dev.gramme.storage.log;
 
-import dev.gramme.storage.PersistCallback;
-import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.UnavailableFiles;
+import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

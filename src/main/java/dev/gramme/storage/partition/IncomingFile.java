@@ -2,13 +2,15 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.replica.FileTransferStore;
-import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StorageContext;
 import dev.gramme.storage.file.StoreRewrite;
-import dev.gramme.storage.sstable.FileRewrite;
+import dev.gramme.storage.partition.files.PartitionFiles;
+import dev.gramme.storage.partition.files.RunningRewrite;
 import dev.gramme.storage.sstable.FileImport;
-import dev.gramme.storage.sstable.Progress;
+import dev.gramme.storage.sstable.FileRewrite;
 import dev.gramme.storage.sstable.PartitionFile;
+import dev.gramme.storage.sstable.Progress;
 import dev.gramme.storage.sstable.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,6 +7,7 @@ import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
+import dev.gramme.storage.partition.files.PartitionFiles;
 import dev.gramme.storage.partition.names.Gaps;
 import dev.gramme.storage.partition.names.KeyPageScan;
 import dev.gramme.storage.sstable.IntactStates;

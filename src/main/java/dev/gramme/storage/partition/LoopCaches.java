@@ -1,6 +1,7 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.partition.files.KnownFiles;
+import dev.gramme.storage.settings.StorageSettings;
 import java.util.Arrays;
 
 /**

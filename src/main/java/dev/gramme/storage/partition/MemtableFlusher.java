@@ -2,8 +2,9 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.storage.PersistCallback;
+import dev.gramme.storage.log.PersistCallback;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
+import dev.gramme.storage.partition.files.PartitionFiles;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -19,9 +20,9 @@ import java.util.function.BiPredicate;
  * quarantining them.
  *
  * <p>One rule of order matters here. No file may forget a purged key before the
- * {@link dev.gramme.storage.CheckpointFile} on the disk has the purged fence. Otherwise a power failure could leave a
- * file without the tombstone and no trace of the purge, because the log may not have been fsynced that far. A fence
- * without its purge does no harm.
+ * {@link dev.gramme.storage.file.CheckpointFile} on the disk has the purged fence. Otherwise a power failure could
+ * leave a file without the tombstone and no trace of the purge, because the log may not have been fsynced that far. A
+ * fence without its purge does no harm.
  *
  * <p>A drop puts a new top {@link Layer} on the memtable, which hides the file from readers. The layer is
  * <em>ready</em> if the drop was durable before the current checkpoint began. Only then may the file be removed,

@@ -6,6 +6,7 @@ import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
+import dev.gramme.storage.partition.files.KnownFiles;
 import dev.gramme.storage.partition.names.Gaps;
 import dev.gramme.storage.sstable.Changes;
 import dev.gramme.storage.sstable.StateHeader;

@@ -6,23 +6,23 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.replica.OwnedStates;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.protocol.replica.UnreadableFiles;
-import dev.gramme.storage.AdmittedWrites;
-import dev.gramme.storage.CheckpointFile;
-import dev.gramme.storage.PromisedFences;
-import dev.gramme.storage.StorageSettings;
-import dev.gramme.storage.due.DueSearch;
+import dev.gramme.storage.file.CheckpointFile;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.StateCache.Decoded;
+import dev.gramme.storage.partition.due.DueSearch;
+import dev.gramme.storage.partition.files.KnownFiles;
+import dev.gramme.storage.partition.files.PartitionFiles;
 import dev.gramme.storage.partition.names.KeyPageScan;
+import dev.gramme.storage.settings.StorageSettings;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -75,8 +75,8 @@ public final class StateStore implements ReplicaStore {
         this.memtables = new PartitionMemtable[settings.partitions()];
         Arrays.setAll(
                 memtables,
-                partition ->
-                        new PartitionMemtable(memory, checkpointFile.purgedFences().getOrDefault(partition, PurgeFence.NONE)));
+                partition -> new PartitionMemtable(
+                        memory, checkpointFile.purgedFences().getOrDefault(partition, PurgeFence.NONE)));
         files.hasPurged(partition -> !purgedFence(partition).isNone());
         this.reader = new LayeredReader(files, memtables);
         this.caches = new LoopCaches(settings, files.known(), memtables);

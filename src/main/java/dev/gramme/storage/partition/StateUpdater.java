@@ -12,6 +12,7 @@ import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.partition.PartitionMemtable.Drop;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.StateCache.Decoded;
+import dev.gramme.storage.partition.files.PartitionFiles;
 import dev.gramme.storage.sstable.StateHeader;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;

@@ -9,6 +9,7 @@ import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
+import dev.gramme.storage.partition.files.PartitionFiles;
 import dev.gramme.storage.sstable.Snapshot;
 import dev.gramme.storage.sstable.StateHeader;
 import java.util.ArrayList;

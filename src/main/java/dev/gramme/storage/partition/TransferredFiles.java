@@ -2,6 +2,7 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.replica.FileTransferStore;
+import dev.gramme.storage.partition.files.PartitionFiles;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;

@@ -7,14 +7,11 @@
  * it is fsynced.
  *
  * <p><b>Merkle trees.</b> Keys are stored in token order, each with the digest of its state. The leaves of the tree
- * over them are stored in the same {@linkplain dev.gramme.storage.sstable runs} as the keys, so they are correct after any
- * crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly what readers see.
+ * over them are stored in the same {@linkplain dev.gramme.storage.sstable runs} as the keys, so they are correct after
+ * any crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly what readers see.
  *
  * <p><b>Key index.</b> Each run also has its keys in the order of bucket and name. A listing merges them with the
  * memtable ({@link dev.gramme.storage.partition.names}).
- *
- * <p><b>Merges.</b> {@link PartitionCompaction} merges a file's runs, or replaces the file by a copy. It shares the
- * partition's lock with flushes, and takes it only for one commit at a time, or for the last few megabytes of a copy.
  *
  * <p><b>Dropping a partition.</b> One mutation hides everything at once. For example, n1 has handed partition 7 over to
  * n4, and drops it. An empty layer goes on top of the {@link PartitionMemtable}, and hides the older states and the
@@ -25,9 +22,8 @@
  * <p><b>Purging tombstones.</b> One mutation removes the named keys, unless they have changed, and raises the
  * partition's purged fence. No file forgets a key before the checkpoint's mark has that fence.
  *
- * <p><b>Damage.</b> {@link PartitionQuarantine} quarantines a damaged file, and replaces it by a new one with its
- * intact records. Before readers can notice, the partition is marked incomplete, so that it is rebuilt from the other
- * owners.
+ * <p><b>Files.</b> {@link dev.gramme.storage.partition.files} opens, compacts and quarantines the files, and {@link
+ * dev.gramme.storage.partition.due} finds the keys that are due for a purge or an expiry.
  */
 @NullMarked
 package dev.gramme.storage.partition;

@@ -1,13 +1,13 @@
 package dev.gramme.storage.scrub;
 
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StorageContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;

@@ -2,13 +2,13 @@ package dev.gramme.storage.scrub;
 
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateCursor;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateFormat;
 import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.file.StorageContext;
 import dev.gramme.storage.hint.HintFile;
 import java.util.Arrays;
 import java.util.function.Function;

@@ -5,7 +5,7 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
-import dev.gramme.storage.partition.PartitionFiles;
+import dev.gramme.storage.partition.files.PartitionFiles;
 import dev.gramme.storage.sstable.PartitionFile;
 import dev.gramme.storage.sstable.Snapshot;
 import java.nio.file.Path;

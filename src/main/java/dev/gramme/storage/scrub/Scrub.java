@@ -1,6 +1,6 @@
 package dev.gramme.storage.scrub;
 
-import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.SmallFile;
 import java.io.IOException;

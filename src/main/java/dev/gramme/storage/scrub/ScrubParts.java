@@ -1,13 +1,13 @@
 package dev.gramme.storage.scrub;
 
-import dev.gramme.storage.Checkpointer;
-import dev.gramme.storage.DamageReport;
-import dev.gramme.storage.StateAndHintStores;
+import dev.gramme.storage.checkpoint.Checkpointer;
+import dev.gramme.storage.directory.DamageReport;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
+import dev.gramme.storage.stores.StateAndHintStores;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

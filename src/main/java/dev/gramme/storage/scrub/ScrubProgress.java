@@ -32,6 +32,7 @@ record ScrubProgress(int next, long lastMillis, long completeMillis) {
                 new ScrubProgress(0, nowMillis, 0),
                 FORMAT,
                 FORMAT,
-                (in, format) -> new ScrubProgress(in.count("a part", MAX_PARTS), in.varint("a time"), in.varint("a time")));
+                (in, format) ->
+                        new ScrubProgress(in.count("a part", MAX_PARTS), in.varint("a time"), in.varint("a time")));
     }
 }

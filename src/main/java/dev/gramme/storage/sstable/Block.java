@@ -2,7 +2,6 @@ package dev.gramme.storage.sstable;
 
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.storage.compression.Compression;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;

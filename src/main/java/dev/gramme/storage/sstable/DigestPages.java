@@ -1,7 +1,6 @@
 package dev.gramme.storage.sstable;
 
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.storage.compression.Compression;
 import dev.gramme.storage.file.BrokenFileException;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;

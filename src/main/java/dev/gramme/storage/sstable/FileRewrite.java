@@ -1,9 +1,9 @@
 package dev.gramme.storage.sstable;
 
 import dev.gramme.model.version.Invariants;
-import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.file.StorageContext;
 import dev.gramme.storage.file.StoreRewrite;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,8 +68,8 @@ public final class FileRewrite implements AutoCloseable {
         int gained = manifest.sstables().size() - copiedSstables.size();
         Invariants.check(
                 gained >= 0
-                        && copiedSstables.equals(
-                                manifest.sstables().subList(gained, manifest.sstables().size())),
+                        && copiedSstables.equals(manifest.sstables()
+                                .subList(gained, manifest.sstables().size())),
                 "the runs that a copy has read are not merged, so no removal marker is lost");
         if (gained == 0) {
             return;

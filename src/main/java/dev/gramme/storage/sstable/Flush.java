@@ -8,7 +8,6 @@ import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.antientropy.MerkleTree;
-import dev.gramme.storage.compression.Compression;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
@@ -104,7 +103,8 @@ final class Flush {
                             entries(changes.byName(true), this::itemTimes)),
                     false));
         }
-        buckets.forEach((bucket, sums) -> sstable.add(SstableEntry.plain(Section.BUCKETS.key(bucket), Sums.encode(sums))));
+        buckets.forEach(
+                (bucket, sums) -> sstable.add(SstableEntry.plain(Section.BUCKETS.key(bucket), Sums.encode(sums))));
         sstable.add(SstableEntry.plain(Section.LEAVES.start(), Sums.encode(leaves)));
         if (changes.isDiscarded()) {
             throw discarded();
@@ -120,7 +120,8 @@ final class Flush {
     }
 
     /** @param entry makes a section's entry from a key and the header of its change; null if it needs none */
-    private EntryCursor entries(Iterator<byte[]> rowKeys, BiFunction<byte[], MemtableEntry, @Nullable SstableEntry> entry) {
+    private EntryCursor entries(
+            Iterator<byte[]> rowKeys, BiFunction<byte[], MemtableEntry, @Nullable SstableEntry> entry) {
         return entries(rowKeys, rowKey -> changes.get(rowKey, MemtableEntry.HEADER_BYTES), entry);
     }
 
@@ -279,7 +280,9 @@ final class Flush {
         }
         StateHeader replaced = changes.replaced(rowKey);
         // The new state has no deadline for a stub. If the replaced state may have had one, hide that.
-        return replaced == null || replaced.visibility() == Visibility.UNCERTAIN ? SstableEntry.removal(key, rowKey) : null;
+        return replaced == null || replaced.visibility() == Visibility.UNCERTAIN
+                ? SstableEntry.removal(key, rowKey)
+                : null;
     }
 
     private @Nullable SstableEntry itemTimes(byte[] rowKey, MemtableEntry change) {

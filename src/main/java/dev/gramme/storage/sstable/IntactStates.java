@@ -41,7 +41,8 @@ public final class IntactStates {
     public static VersionSet read(Snapshot file, byte[] rowKey) {
         try {
             for (Sstable sstable : file.sstables()) {
-                if (mayContain(sstable, rowKey) && sstable.find(Section.keyOfState(rowKey)) instanceof SstableEntry newest) {
+                if (mayContain(sstable, rowKey)
+                        && sstable.find(Section.keyOfState(rowKey)) instanceof SstableEntry newest) {
                     return file.state(newest);
                 }
             }

@@ -3,7 +3,6 @@ package dev.gramme.storage.sstable;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.storage.compression.Compression;
 import dev.gramme.storage.file.StateFile;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

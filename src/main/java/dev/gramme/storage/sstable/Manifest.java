@@ -4,7 +4,6 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.storage.file.FilterCache;
-import dev.gramme.storage.file.OldLeaves;
 import dev.gramme.storage.file.StateFile;
 import java.util.List;
 
@@ -72,12 +71,16 @@ record Manifest(List<BlockSstable> sstables, long liveWeight, long nextValueId, 
     }
 
     static long bytesOf(List<BlockSstable> sstables) {
-        return sstables.stream().mapToLong(sstable -> sstable.summary().storedBytes()).sum();
+        return sstables.stream()
+                .mapToLong(sstable -> sstable.summary().storedBytes())
+                .sum();
     }
 
     /** Estimates how much of {@link #sstableBytes} would remain after a merge of all runs. */
     long liveSstableBytes() {
-        long weight = sstables.stream().mapToLong(sstable -> sstable.summary().weight()).sum();
+        long weight = sstables.stream()
+                .mapToLong(sstable -> sstable.summary().weight())
+                .sum();
         return weight == 0 ? 0 : (long) (sstableBytes() * Math.clamp((double) liveWeight / weight, 0, 1));
     }
 }

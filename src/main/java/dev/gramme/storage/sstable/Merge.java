@@ -35,7 +35,8 @@ final class Merge {
      * @param older the runs that are older than all inputs. A removal marker stays as long as one of them may have its
      *     key
      */
-    static SstableWriter write(List<BlockSstable> inputs, List<Sstable> older, PartitionFile target, Progress progress) {
+    static SstableWriter write(
+            List<BlockSstable> inputs, List<Sstable> older, PartitionFile target, Progress progress) {
         SstableWriter output = new SstableWriter(target);
         for (Section section : Section.values()) {
             List<EntryCursor> cursors = inputs.stream()

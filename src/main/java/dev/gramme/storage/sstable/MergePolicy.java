@@ -34,7 +34,9 @@ public final class MergePolicy {
         long obsolete = bytes - manifest.liveSstableBytes();
         boolean isWorthwhile = obsolete > Math.max(bytes / 2, MIN_GAIN_BYTES)
                 || passedRemovals * REMOVAL_COST_BYTES > Math.max(bytes, MIN_GAIN_BYTES);
-        return isWorthwhile && manifest.sstables().size() > 1 && manifest.sstables().size() <= MAX_INPUTS;
+        return isWorthwhile
+                && manifest.sstables().size() > 1
+                && manifest.sstables().size() <= MAX_INPUTS;
     }
 
     /**
@@ -47,7 +49,8 @@ public final class MergePolicy {
     static <R> List<R> fullTier(List<R> sstables, ToLongFunction<R> bytes) {
         List<R> due = List.of();
         for (int end = sstables.size(); end > 0; ) {
-            long largest = sstables.subList(0, end).stream().mapToLong(bytes).max().orElseThrow();
+            long largest =
+                    sstables.subList(0, end).stream().mapToLong(bytes).max().orElseThrow();
             int start = 0;
             while (largest > SMALL_SSTABLE_BYTES && bytes.applyAsLong(sstables.get(start)) < largest / TIER_SPAN) {
                 start++;

@@ -34,7 +34,10 @@ final class MergingCursor implements EntryCursor {
 
     static MergingCursor over(List<? extends Sstable> sstables, byte[] from, boolean backwards) {
         return new MergingCursor(
-                sstables.stream().map(sstable -> sstable.cursor(from, backwards)).toList(), backwards);
+                sstables.stream()
+                        .map(sstable -> sstable.cursor(from, backwards))
+                        .toList(),
+                backwards);
     }
 
     @Override

@@ -8,7 +8,6 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
-import dev.gramme.storage.file.OldLeaves;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateFormat;
 import dev.gramme.storage.file.StateKeys;
@@ -110,7 +109,8 @@ final class OldTree implements Sstable {
             case BUCKETS -> new BucketSizes(name);
             case LEAVES ->
                 EntryCursor.of(
-                        List.of(from).iterator(), key -> SstableEntry.plain(key, Sums.encode(store.checked(leaves::read))));
+                        List.of(from).iterator(),
+                        key -> SstableEntry.plain(key, Sums.encode(store.checked(leaves::read))));
         };
     }
 

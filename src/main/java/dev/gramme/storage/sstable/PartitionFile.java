@@ -1,14 +1,14 @@
 package dev.gramme.storage.sstable;
 
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.file.BrokenFileException;
+import dev.gramme.storage.file.CheckpointedVersions;
 import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.HeldFile;
-import dev.gramme.storage.file.CheckpointedVersions;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.file.StorageContext;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -217,7 +217,8 @@ public final class PartitionFile {
     private List<BlockSstable> dueSstables(Manifest manifest) {
         return oldTree == null && MergePolicy.mustMergeAll(manifest, passedRemovals.sum())
                 ? manifest.sstables()
-                : MergePolicy.fullTier(manifest.sstables(), sstable -> sstable.summary().storedBytes());
+                : MergePolicy.fullTier(
+                        manifest.sstables(), sstable -> sstable.summary().storedBytes());
     }
 
     /** Writes the changes as the newest run, and fsyncs it. */
@@ -241,7 +242,9 @@ public final class PartitionFile {
     private List<BlockSstable> fullTier(Manifest manifest) {
         Sstable reserved = newestReserved;
         return MergePolicy.fullTier(
-                manifest.sstables().stream().takeWhile(sstable -> sstable != reserved).toList(),
+                manifest.sstables().stream()
+                        .takeWhile(sstable -> sstable != reserved)
+                        .toList(),
                 sstable -> sstable.summary().storedBytes());
     }
 

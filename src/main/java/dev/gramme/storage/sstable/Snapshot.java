@@ -131,7 +131,10 @@ public final class Snapshot implements AutoCloseable {
 
         public @Nullable SstableEntry find(byte[] rowKey) {
             byte[] key = Section.keyOfState(rowKey);
-            return newest(rowKey, sstable -> sstable instanceof BlockSstable blocks ? blocks.find(key, lastBlocks) : sstable.find(key));
+            return newest(
+                    rowKey,
+                    sstable ->
+                            sstable instanceof BlockSstable blocks ? blocks.find(key, lastBlocks) : sstable.find(key));
         }
     }
 
@@ -213,8 +216,8 @@ public final class Snapshot implements AutoCloseable {
         byte[] from = Section.STATES.key(firstRecord);
         long firstToken = StateKeys.token(Arrays.copyOf(firstRecord, Long.BYTES));
         List<EntryCursor> cursors = sstables.stream()
-                .filter(sstable ->
-                        !(sstable instanceof BlockSstable blocks) || blocks.summary().overlaps(firstToken, isBeyond))
+                .filter(sstable -> !(sstable instanceof BlockSstable blocks)
+                        || blocks.summary().overlaps(firstToken, isBeyond))
                 .map(sstable -> sstable.digests(from))
                 .toList();
         return countingRemovals(new MergingCursor(cursors, false));
@@ -227,7 +230,9 @@ public final class Snapshot implements AutoCloseable {
     public EntryCursor statesOfToken(byte[] firstRecord) {
         long token = StateKeys.token(firstRecord);
         return MergingCursor.over(
-                sstables.stream().filter(sstable -> sstable.mayContain(token)).toList(), Section.STATES.key(firstRecord), false);
+                sstables.stream().filter(sstable -> sstable.mayContain(token)).toList(),
+                Section.STATES.key(firstRecord),
+                false);
     }
 
     /** As {@link #cursor}, over ascending cursors of some of the runs, the newest first. */

@@ -140,7 +140,13 @@ final class SplitState {
             siblings.add(new Version(sibling.dot(), sibling.time(), content, sibling.contiguous()));
         }
         Register register = state.register() instanceof Register old
-                ? new Register(old.accepted(), old.promised(), parts.next(), old.lock(), parts.next(), old.preConsensusHistory())
+                ? new Register(
+                        old.accepted(),
+                        old.promised(),
+                        parts.next(),
+                        old.lock(),
+                        parts.next(),
+                        old.preConsensusHistory())
                 : null;
         return new VersionSet(state.context(), siblings, state.replaced(), register);
     }

@@ -3,7 +3,6 @@ package dev.gramme.storage.sstable;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.replica.StateTraits;
-import dev.gramme.storage.compression.Compression;
 import dev.gramme.storage.file.BloomFilter;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFormat;

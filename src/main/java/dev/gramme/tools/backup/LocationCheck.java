@@ -68,7 +68,8 @@ public final class LocationCheck {
         SortedSet<String> damaged = new TreeSet<>(backupsWith(found));
         damaged.addAll(history.damaged());
         damaged.remove(verified.name());
-        found.removeAll(blocks.markers().markedBy(history.written(history.names().getLast())));
+        found.removeAll(
+                blocks.markers().markedBy(history.written(history.names().getLast())));
         return new Result(
                 others.size(), List.copyOf(damaged), !backupsWith(found).isEmpty());
     }

@@ -64,7 +64,10 @@ public final class Pruning {
             keepFilesOf(kept, listed, files);
             lock.confirm();
             Workers.forEach(files.unneeded(), "files removed", name -> location.delete(DataFiles.FOLDER + name));
-            markers.files().stream().filter(name -> !files.isKept(name)).toList().forEach(markers::remove);
+            markers.files().stream()
+                    .filter(name -> !files.isKept(name))
+                    .toList()
+                    .forEach(markers::remove);
         }
         return expired;
     }

@@ -149,7 +149,8 @@ public final class RestoreJob {
         return finish(choice, accessKeys, marker, /* isFirst= */ firstRestore == null);
     }
 
-    private Outcome finish(PartitionChoice choice, @Nullable String accessKeys, FirstRestoreMarker marker, boolean isFirst)
+    private Outcome finish(
+            PartitionChoice choice, @Nullable String accessKeys, FirstRestoreMarker marker, boolean isFirst)
             throws IOException, InterruptedException {
         List<Integer> onlyLost = choice instanceof PartitionChoice.OnlyLost lost ? lost.partitions() : List.of();
         RestoredKeys restoredKeys = accessKeys == null ? null : target.restoreAccessKeys(accessKeys, settings.giveUp());

@@ -11,7 +11,7 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;

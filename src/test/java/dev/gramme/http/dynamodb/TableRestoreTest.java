@@ -6,8 +6,8 @@ import static dev.gramme.http.dynamodb.TableSpec.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.TableChanges;
+import dev.gramme.http.catalogue.TableChanges;
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.table.Table;

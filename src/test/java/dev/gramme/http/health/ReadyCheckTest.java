@@ -6,7 +6,7 @@ import dev.gramme.http.ScriptedNode;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.text.Rejection;
-import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.cluster.NodeLoad;
 import dev.gramme.runtime.beans.LocalNode.NodeState;
 import io.smallrye.mutiny.Uni;
 import java.util.List;

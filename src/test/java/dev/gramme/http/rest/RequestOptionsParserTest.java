@@ -3,7 +3,7 @@ package dev.gramme.http.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gramme.http.ProblemException;
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.request.Quorum;

@@ -17,7 +17,7 @@ import dev.gramme.http.RestNode;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.response.ValidatableResponse;

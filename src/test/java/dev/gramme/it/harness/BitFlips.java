@@ -2,8 +2,8 @@ package dev.gramme.it.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.Fixture;
+import dev.gramme.storage.file.CheckpointFile;
 import dev.gramme.storage.file.FileContents;
 import dev.gramme.storage.file.StateFile;
 import io.vertx.core.json.JsonObject;

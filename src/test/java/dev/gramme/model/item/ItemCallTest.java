@@ -18,7 +18,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;

@@ -37,7 +37,7 @@ import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.settings.StorageSettings;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -80,7 +80,9 @@ public final class Listing {
         buckets(lines, buckets(storage));
         accessKeys(lines, storage.loadAccessKeys(() -> {}));
         if (storage.loadEpochs() instanceof byte[] marks) {
-            SavedDiskEpochs.decode(marks).formats().forEach((id, format) -> lines.add("format of " + id + ": " + format));
+            SavedDiskEpochs.decode(marks)
+                    .formats()
+                    .forEach((id, format) -> lines.add("format of " + id + ": " + format));
         }
         for (int partition = 0; partition < Release.PARTITIONS; partition++) {
             lines.add("partition " + partition + " collected=" + storage.store().purgedFence(partition) + " promised="

@@ -15,7 +15,7 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.report.ExchangeStatus;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.core.ExchangeReport;
-import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.report.ExchangeReport;
+import dev.gramme.protocol.core.report.ExchangeStatus;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.TreeReply;

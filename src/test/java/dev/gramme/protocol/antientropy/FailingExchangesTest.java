@@ -3,7 +3,7 @@ package dev.gramme.protocol.antientropy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.report.ExchangeStatus;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;

@@ -16,7 +16,7 @@ import dev.gramme.protocol.controlplane.transition.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.message.Message.StorageReport;
-import dev.gramme.protocol.message.StagedChange.Kind;
+import dev.gramme.protocol.message.cluster.StagedChange.Kind;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;

@@ -21,10 +21,10 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
-import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.message.MemberDescriptor.ServingState;
-import dev.gramme.protocol.message.RingSnapshot;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.core.report.MetricEvent;
+import dev.gramme.protocol.message.cluster.MemberDescriptor.ServingState;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -153,7 +153,8 @@ class JoinAndLeaveTest {
         cluster.run(6_000);
         for (Process process : cluster.running()) {
             assertEquals(State.DOWN, process.sees("n4"));
-            assertEquals(ServingState.LEAVING_FOR_RESTART, process.snapshot("n4").servingState());
+            assertEquals(
+                    ServingState.LEAVING_FOR_RESTART, process.snapshot("n4").servingState());
             assertEquals("", process.snapshot("n4").problem());
             assertFalse(process.effects.contains(new ControlEffect.Observed(MetricEvent.MEMBER_DOWN, 1)));
         }
@@ -298,7 +299,8 @@ class JoinAndLeaveTest {
                 Set.of(ControlCluster.node(1)),
                 foreign.snapshot().rejectedPeers().reasons().keySet());
         assertEquals(
-                Set.of(foreign.id), one.at(1).snapshot().rejectedPeers().reasons().keySet());
+                Set.of(foreign.id),
+                one.at(1).snapshot().rejectedPeers().reasons().keySet());
     }
 
     @Test

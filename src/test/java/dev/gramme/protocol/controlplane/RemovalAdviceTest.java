@@ -9,7 +9,7 @@ import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
-import dev.gramme.protocol.message.StagedChange.Kind;
+import dev.gramme.protocol.message.cluster.StagedChange.Kind;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -7,7 +7,7 @@ import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus;
-import dev.gramme.protocol.message.StagedChange.Kind;
+import dev.gramme.protocol.message.cluster.StagedChange.Kind;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

@@ -18,10 +18,10 @@ import dev.gramme.protocol.controlplane.admin.KnownStorage;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.membership.Timings;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.RingSnapshot;
-import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
+import dev.gramme.protocol.message.cluster.StagedChange;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -237,7 +237,19 @@ class RingLostWithDiskTest {
             descriptors.put(
                     id,
                     new MemberDescriptor(
-                            id, 1, 1, MemberDescriptor.ServingState.IDLE, "b", "h", "", 100, true, 1, "test", 0, progress));
+                            id,
+                            1,
+                            1,
+                            MemberDescriptor.ServingState.IDLE,
+                            "b",
+                            "h",
+                            "",
+                            100,
+                            true,
+                            1,
+                            "test",
+                            0,
+                            progress));
         }
         return descriptors;
     }

@@ -15,7 +15,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.membership.Timings;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.core;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.reads.ReadLane;
 import java.util.ArrayDeque;

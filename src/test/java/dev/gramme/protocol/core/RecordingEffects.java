@@ -1,6 +1,7 @@
 package dev.gramme.protocol.core;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;

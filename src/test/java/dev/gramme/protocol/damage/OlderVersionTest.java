@@ -7,7 +7,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;

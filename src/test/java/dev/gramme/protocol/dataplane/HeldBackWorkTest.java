@@ -11,7 +11,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.background.Gates;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.testing.generators.TestBudget;

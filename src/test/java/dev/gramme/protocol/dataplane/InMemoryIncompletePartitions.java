@@ -1,6 +1,6 @@
 package dev.gramme.protocol.dataplane;
 
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -11,7 +11,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.FaultyClient;
+import dev.gramme.protocol.core.client.FaultyClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -34,7 +34,8 @@ class RefusedPiecesTest {
     private final HeldReads out = new HeldReads();
     private final TestBudget budget = new TestBudget();
     private ClusterView view = FiveNodes.without().view();
-    private final FileRequest first = request(FileRequest.NEW_TRANSFER, view.ring().hash());
+    private final FileRequest first =
+            request(FileRequest.NEW_TRANSFER, view.ring().hash());
     private final FileSender source = new FileSender(FiveNodes.OWNERS.getFirst(), disk, disk.losses, budget);
 
     @BeforeEach

@@ -18,7 +18,7 @@ import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;

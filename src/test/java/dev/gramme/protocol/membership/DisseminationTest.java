@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.GossipCodec;
-import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.cluster.Rumour;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package dev.gramme.protocol.membership;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.message.Gossip;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.Gossip;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

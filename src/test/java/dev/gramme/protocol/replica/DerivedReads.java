@@ -3,7 +3,7 @@ package dev.gramme.protocol.replica;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.replica.OwnedStates;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

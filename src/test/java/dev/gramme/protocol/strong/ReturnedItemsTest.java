@@ -23,7 +23,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.ArrayList;
 import java.util.List;

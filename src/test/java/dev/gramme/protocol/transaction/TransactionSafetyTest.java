@@ -13,7 +13,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.client.InternalClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

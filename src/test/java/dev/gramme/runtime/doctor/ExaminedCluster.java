@@ -11,7 +11,7 @@ import dev.gramme.api.cluster.RingChange;
 import dev.gramme.api.cluster.RingHead;
 import dev.gramme.api.cluster.Site;
 import dev.gramme.api.cluster.Top;
-import dev.gramme.http.Problem;
+import dev.gramme.http.problem.Problem;
 import dev.gramme.runtime.failures.OperationTally;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import dev.gramme.runtime.vitals.Absence;

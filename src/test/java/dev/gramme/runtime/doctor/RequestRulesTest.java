@@ -2,8 +2,8 @@ package dev.gramme.runtime.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.http.Problem;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.storage.PersistCallback;
+import dev.gramme.storage.log.PersistCallback;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.cluster.NodeLoad;
 import dev.gramme.runtime.beans.ClusterReports;
 import java.util.HashMap;
 import java.util.List;

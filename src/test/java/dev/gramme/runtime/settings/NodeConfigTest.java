@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.runtime.settings.NodeConfig.Given;
-import dev.gramme.storage.Durability;
+import dev.gramme.storage.settings.Durability;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

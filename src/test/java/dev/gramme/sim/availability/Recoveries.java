@@ -1,8 +1,8 @@
 package dev.gramme.sim.availability;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.network.Cut;
 import java.util.HashMap;

@@ -9,7 +9,7 @@ import dev.gramme.protocol.backup.sources.BackupSources;
 import dev.gramme.protocol.backup.sources.MergedCatalogue;
 import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.BitSet;

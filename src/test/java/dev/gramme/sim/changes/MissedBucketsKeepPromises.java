@@ -12,7 +12,7 @@ import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.replica.UnorderedWrites;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;

@@ -3,7 +3,7 @@ package dev.gramme.sim.changes;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.replica.UnorderedWrites;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
 import java.util.ArrayList;
@@ -62,7 +62,8 @@ public final class OnlyStrayWritesAreSaved {
     }
 
     private @Nullable Excuse excuseForLoss(Acknowledged write, int copies) {
-        Key copy = UnorderedWrites.keyOfCopy(write.key, write.value, cluster.rings().settled());
+        Key copy = UnorderedWrites.keyOfCopy(
+                write.key, write.value, cluster.rings().settled());
         return cluster.history()
                 .losses()
                 .excuseForMissing(

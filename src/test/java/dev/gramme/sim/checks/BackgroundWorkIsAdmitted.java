@@ -1,8 +1,8 @@
 package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.LatencySignal;
 import dev.gramme.sim.engine.Timeline;

@@ -2,7 +2,7 @@ package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 
 /** Checks that no node caches a state that it has replaced, purged or dropped while another thread was reading it. */

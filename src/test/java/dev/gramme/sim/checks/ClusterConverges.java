@@ -9,10 +9,10 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
-import dev.gramme.sim.SimStore;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.cluster.SimStore;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.RingChangeInjector;
 import dev.gramme.sim.history.Excuse;
@@ -182,7 +182,13 @@ public final class ClusterConverges {
                     state.context(),
                     state.siblings(),
                     state.replaced(),
-                    new Register(Ballot.NONE, Ballot.NONE, old.requests(), old.lock(), old.changes(), old.preConsensusHistory()));
+                    new Register(
+                            Ballot.NONE,
+                            Ballot.NONE,
+                            old.requests(),
+                            old.lock(),
+                            old.changes(),
+                            old.preConsensusHistory()));
         });
         return compared;
     }

@@ -2,8 +2,8 @@ package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.core.IncompletePartitions;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.disk.SimDisk;
 import java.util.HashMap;
 import java.util.List;

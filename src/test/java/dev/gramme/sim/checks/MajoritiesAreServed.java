@@ -3,7 +3,7 @@ package dev.gramme.sim.checks;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.NodeTimes;
 import org.jspecify.annotations.Nullable;

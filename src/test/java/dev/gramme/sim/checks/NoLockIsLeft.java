@@ -3,9 +3,9 @@ package dev.gramme.sim.checks;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.transaction.Sweep;
-import dev.gramme.sim.Feature;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.scenario.Feature;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -7,7 +7,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;

@@ -1,13 +1,13 @@
 package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.DiskEpoch;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
-import dev.gramme.sim.RareCase;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.protocol.message.cluster.DiskEpoch;
+import dev.gramme.sim.cluster.RareCase;
+import dev.gramme.sim.cluster.SimCluster;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.SortedMap;

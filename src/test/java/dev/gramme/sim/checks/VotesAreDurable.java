@@ -7,7 +7,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Losses;
 import java.util.HashMap;

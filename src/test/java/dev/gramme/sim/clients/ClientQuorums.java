@@ -13,8 +13,8 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
-import dev.gramme.sim.Feature;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.scenario.Feature;
 import java.util.Objects;
 import java.util.stream.Stream;
 

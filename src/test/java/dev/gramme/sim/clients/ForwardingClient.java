@@ -7,7 +7,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.client.LocalClient;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 

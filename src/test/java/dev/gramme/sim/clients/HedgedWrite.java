@@ -6,12 +6,12 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.sim.Feature;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Write;
+import dev.gramme.sim.scenario.Feature;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -20,12 +20,12 @@ import java.util.stream.Stream;
  * One write that is hedged as the Java client does it, with its {@link WriteDates}. The network between client and
  * nodes often delays one of the two copies until long after the other has been answered.
  */
-final class HedgedWrite {
+public final class HedgedWrite {
     private static final long DELAY_NANOS = 10 * Timeline.MILLI;
     private static final int MAX_HELD_MILLIS = 1_000;
 
     /** Carries out a copy that has reached a node, as the REST API would. */
-    interface Handler {
+    public interface Handler {
         void handle(NodeProcess process, RequestOptions options, Consumer<PutOutcome> reply);
     }
 
@@ -40,7 +40,7 @@ final class HedgedWrite {
     private int inFlight;
     private boolean hasEnded;
 
-    HedgedWrite(SimCluster cluster, Randomness random, Write write, RequestOptions options, Handler handler) {
+    public HedgedWrite(SimCluster cluster, Randomness random, Write write, RequestOptions options, Handler handler) {
         this.cluster = cluster;
         this.timeline = cluster.timeline();
         this.random = random;
@@ -52,14 +52,14 @@ final class HedgedWrite {
     }
 
     /** Whether clients hedge by now. Members before 0.6 would ignore the dates. */
-    static boolean isUsedIn(SimCluster cluster) {
+    public static boolean isUsedIn(SimCluster cluster) {
         return cluster.random().fork("hedging").chance(cluster.scenario().has(Feature.SHORT_MEMORIES) ? 0.8 : 0.4)
                 && cluster.olderVersions().allUnderstand(Formats.HEDGED_WRITES)
                 && !cluster.scenario().has(Feature.TINY_QUEUES);
     }
 
     /** Dates a write by the latest confirmed clock. Without one, its copies are refused as late. */
-    static WriteDates datesIn(SimCluster cluster) {
+    public static WriteDates datesIn(SimCluster cluster) {
         long latestMillis = cluster.serving().stream()
                 .map(process -> cluster.node(process.node()).now())
                 .mapToLong(Now::confirmedMillis)
@@ -68,18 +68,18 @@ final class HedgedWrite {
         return new WriteDates(latestMillis, DELAY_NANOS, cluster.timeline().nowNanos());
     }
 
-    static AttemptTimes parse(String header) {
+    public static AttemptTimes parse(String header) {
         long[] times = Stream.of(header.split(" ")).mapToLong(Long::parseLong).toArray();
         return new AttemptTimes(times[0], times[1], times[2]);
     }
 
     /** Returns a delay for a copy that is held up, with all magnitudes equally likely. */
-    static long heldNanos(Randomness random) {
+    public static long heldNanos(Randomness random) {
         return Math.max(1, random.between(MAX_HELD_MILLIS / 2, MAX_HELD_MILLIS) >> random.below(8)) * Timeline.MILLI;
     }
 
     /** @param then receives whether the write is acknowledged, as soon as it is, or when all copies have ended */
-    void run(Consumer<Boolean> then) {
+    public void run(Consumer<Boolean> then) {
         run(random.chance(0.6) ? heldNanos(random) : 0, random.chance(0.3) ? heldNanos(random) : 0, then);
     }
 

@@ -12,17 +12,17 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.paging.KeyListing;
 import dev.gramme.protocol.paging.ListPosition;
-import dev.gramme.sim.Feature;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.RareCase;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.Workload;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.RareCase;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.ListedPage;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.queries.NodeReadings;
+import dev.gramme.sim.scenario.Feature;
+import dev.gramme.sim.scenario.Workload;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -80,7 +80,7 @@ public final class Lister {
     }
 
     /** Returns the keys with this prefix, and their records. */
-    static KeyRange keys(String bucket, Bytes prefix, SimCluster cluster) {
+    public static KeyRange keys(String bucket, Bytes prefix, SimCluster cluster) {
         return new KeyRange(
                 bucket, prefix, FullName.FIRST, null, cluster.scenario().has(Feature.RECORDS), false);
     }

@@ -2,9 +2,9 @@ package dev.gramme.sim.clients;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Write;

@@ -10,8 +10,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Stub;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
@@ -19,21 +19,21 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of one client. They reach the history with their answers, or without if the client stops waiting. */
-final class RecordedRequests {
+public final class RecordedRequests {
     private static final long GRACE_NANOS = 300 * Timeline.MILLI;
 
     private final SimCluster cluster;
     private final Timeline timeline;
     private final String client;
 
-    RecordedRequests(SimCluster cluster, String client) {
+    public RecordedRequests(SimCluster cluster, String client) {
         this.cluster = cluster;
         this.timeline = cluster.timeline();
         this.client = client;
     }
 
     /** @param then receives null if no answer comes in time */
-    void get(NodeProcess process, Key key, RequestOptions options, Consumer<@Nullable GetOutcome> then) {
+    public void get(NodeProcess process, Key key, RequestOptions options, Consumer<@Nullable GetOutcome> then) {
         NodeId asked = process.node();
         int r = cluster.sites().quorumOf(options, options.r());
         cluster.sites().recordStart(asked, options);
@@ -64,7 +64,7 @@ final class RecordedRequests {
      *
      * @param then receives null if no answer comes in time
      */
-    void put(NodeProcess process, Write write, RequestOptions options, Consumer<@Nullable PutOutcome> then) {
+    public void put(NodeProcess process, Write write, RequestOptions options, Consumer<@Nullable PutOutcome> then) {
         send(process, write, options, reply -> process.put(command(write, options), reply), then);
     }
 
@@ -82,7 +82,7 @@ final class RecordedRequests {
     }
 
     /** Makes an attempt at a write with this request. */
-    void send(
+    public void send(
             NodeProcess process,
             Write write,
             RequestOptions options,

@@ -3,13 +3,13 @@ package dev.gramme.sim.clients;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
-import dev.gramme.sim.Feature;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.CausalPast;
+import dev.gramme.sim.scenario.Feature;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,6 +1,6 @@
 package dev.gramme.sim.cost;
 
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import java.util.List;
 
 /**

@@ -2,7 +2,7 @@ package dev.gramme.sim.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;

@@ -1,8 +1,8 @@
 package dev.gramme.sim.cost;
 
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;

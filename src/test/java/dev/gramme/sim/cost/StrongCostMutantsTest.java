@@ -10,7 +10,7 @@ import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.ShardMessage;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,9 @@ class StrongCostMutantsTest {
                     .map(effect -> effect instanceof DataEffect.Persist(WriteId writeId, List<Mutation> logEntry)
                             ? new DataEffect.Persist(
                                     writeId,
-                                    logEntry.stream().map(LogsWholeStates::whole).toList())
+                                    logEntry.stream()
+                                            .map(LogsWholeStates::whole)
+                                            .toList())
                             : effect)
                     .toList();
         }

@@ -3,7 +3,7 @@ package dev.gramme.sim.cost;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.transaction.Transaction;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -11,7 +11,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.StateTraits;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import java.util.HashSet;
 import java.util.List;

@@ -319,7 +319,8 @@ public final class SimDisk {
             }
             return false;
         }
-        boolean acknowledgesEarly = (intervalNanos > 0 && !Mutation.mustBeFsynced(mutations)) || acknowledgesBeforeFsync;
+        boolean acknowledgesEarly =
+                (intervalNanos > 0 && !Mutation.mustBeFsynced(mutations)) || acknowledgesBeforeFsync;
         unsynced.add(new Appended(mutations, acknowledgesEarly ? () -> {} : durable, broken));
         if (acknowledgesEarly) {
             inThisBoot(UNSYNCED_ACKNOWLEDGEMENT_NANOS, durable);

@@ -1,6 +1,6 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import java.util.Arrays;
 import java.util.BitSet;
 

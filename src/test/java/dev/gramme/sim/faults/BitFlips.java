@@ -8,7 +8,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.index.Entries;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.history.Bucket;

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The faults that the simulator injects.
  *
- * <p>{@link dev.gramme.sim.Swarm} says which of them go together. A fault marked "first loss only"
+ * <p>{@link dev.gramme.sim.scenario.Swarm} says which of them go together. A fault marked "first loss only"
  * does nothing once a disk has lost data, because no store can keep what all its disks have lost.
  */
 public enum Fault {

@@ -1,18 +1,18 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.sim.Feature;
-import dev.gramme.sim.RareCase;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
 import dev.gramme.sim.backups.SimRestore;
 import dev.gramme.sim.clients.ReadsAfterReturn;
 import dev.gramme.sim.clients.SingleNodeWriter;
+import dev.gramme.sim.cluster.RareCase;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.network.NetworkConditions;
 import dev.gramme.sim.network.NetworkPartition;
+import dev.gramme.sim.scenario.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;

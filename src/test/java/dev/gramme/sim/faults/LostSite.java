@@ -2,11 +2,11 @@ package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import dev.gramme.sim.clients.Operator;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Losses;

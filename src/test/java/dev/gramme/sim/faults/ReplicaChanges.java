@@ -3,11 +3,11 @@ package dev.gramme.sim.faults;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.sim.Feature;
-import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.clients.Operator;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.scenario.Feature;
 import java.util.List;
 
 /**

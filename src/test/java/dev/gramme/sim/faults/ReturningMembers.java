@@ -2,10 +2,10 @@ package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.sim.RareCase;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import dev.gramme.sim.clients.Operator;
+import dev.gramme.sim.cluster.RareCase;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Losses;

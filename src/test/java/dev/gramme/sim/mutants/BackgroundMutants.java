@@ -1,11 +1,11 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.LatencySignal;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 
 /** Mutants that break the admission of background work. */
 final class BackgroundMutants {

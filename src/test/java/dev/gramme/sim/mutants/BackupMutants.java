@@ -8,7 +8,7 @@ import dev.gramme.protocol.backup.sources.MemberReport;
 import dev.gramme.protocol.backup.sources.PartitionRead;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 
 /** Mutants that break the rules of bulk copies. */

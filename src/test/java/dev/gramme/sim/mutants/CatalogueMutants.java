@@ -13,15 +13,15 @@ import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
-import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.client.LocalClient;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.UnorderedWrites;
 import dev.gramme.protocol.strong.StrongKeyMachine;
-import dev.gramme.sim.Tampering;
 import dev.gramme.sim.clients.ForwardingClient;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 import java.util.function.BiConsumer;
 

@@ -5,8 +5,8 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.sim.SimNode;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -6,7 +6,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.replica.OwnedStates;
 import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.UnreadableFiles;

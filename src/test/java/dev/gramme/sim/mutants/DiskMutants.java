@@ -13,7 +13,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.WitnessRequest;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 
 /** Mutants that acknowledge, forget or trust the wrong thing about their disks. */

@@ -23,7 +23,7 @@ import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.history.Bucket;
 import io.vertx.core.json.JsonObject;
 import java.util.Collections;

@@ -5,9 +5,9 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.IdentityReport;
 import dev.gramme.protocol.message.PurgeReply;
-import dev.gramme.sim.Tampering;
+import dev.gramme.protocol.message.cluster.IdentityReport;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 

@@ -19,7 +19,7 @@ import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 import java.util.function.UnaryOperator;
 

@@ -10,7 +10,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.TreeSet;
 
 /** Mutants that list too few keys, or too many. */

@@ -14,7 +14,7 @@ import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

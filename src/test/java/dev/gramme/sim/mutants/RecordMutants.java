@@ -8,7 +8,7 @@ import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 import java.util.stream.Stream;
 

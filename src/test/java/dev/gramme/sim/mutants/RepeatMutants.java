@@ -6,7 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 
 /** Mutants that break rules about repeated requests. */
 final class RepeatMutants {

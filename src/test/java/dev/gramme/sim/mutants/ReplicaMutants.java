@@ -14,7 +14,7 @@ import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.DotSource;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

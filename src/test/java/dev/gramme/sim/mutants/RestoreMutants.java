@@ -13,7 +13,7 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 
 /** Mutants that restore backups wrongly. */

@@ -14,7 +14,7 @@ import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

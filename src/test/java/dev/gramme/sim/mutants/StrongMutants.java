@@ -12,7 +12,7 @@ import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.function.UnaryOperator;
 
 /** Mutants that break the rules of strong buckets. The model in {@code strong.model} breaks those of rarer races. */

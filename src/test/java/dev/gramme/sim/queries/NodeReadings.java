@@ -1,10 +1,10 @@
 package dev.gramme.sim.queries;
 
-import dev.gramme.http.ProblemException;
 import dev.gramme.http.listing.Readings;
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.protocol.paging.Reading;
-import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.engine.Timeline;
 import io.smallrye.mutiny.Uni;
 import java.util.function.Consumer;

@@ -4,7 +4,7 @@ import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.protocol.query.ItemPage;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Holdings;

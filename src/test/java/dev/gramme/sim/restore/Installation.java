@@ -16,11 +16,11 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
-import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
-import dev.gramme.sim.Tampering;
+import dev.gramme.protocol.core.report.MetricEvent;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.disk.SimDisk;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
@@ -208,7 +208,8 @@ final class Installation {
     /** Checks that all nodes serve the bucket, under one id and without disputes. */
     void assertIsWhole(String bucket) {
         cluster.nodes()
-                .forEach(node -> assertThat(process(node).status().rejectedPeers()).isEqualTo(RejectedPeers.NONE));
+                .forEach(node ->
+                        assertThat(process(node).status().rejectedPeers()).isEqualTo(RejectedPeers.NONE));
         client.settle();
 
         String id = process(founders.getFirst()).status().clusterId();

@@ -7,7 +7,7 @@ import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.IntactReply;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -4,11 +4,11 @@ import static dev.gramme.sim.restore.Installation.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.sim.SimNode;
-import dev.gramme.sim.Tampering;
+import dev.gramme.protocol.core.report.MetricEvent;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import dev.gramme.sim.clients.Operator;
+import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.mutants.IdentityMutants;
 import dev.gramme.sim.restore.Installation.Volume;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.sim.Tampering;
+import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import java.util.Map;

@@ -2,9 +2,9 @@ package dev.gramme.sim.sick;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.sim.SimNode;
-import dev.gramme.sim.Tampering;
+import dev.gramme.protocol.core.report.MetricEvent;
+import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.sick.LoadedCluster.Request;
 import dev.gramme.sim.sick.LoadedCluster.Sample;

@@ -1,7 +1,7 @@
 package dev.gramme.sim.sick;
 
-import dev.gramme.sim.SimCluster;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 
 /** The ways in which a node can be half dead. */

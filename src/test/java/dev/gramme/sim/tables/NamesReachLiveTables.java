@@ -2,7 +2,7 @@ package dev.gramme.sim.tables;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -19,8 +19,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.Fixture;

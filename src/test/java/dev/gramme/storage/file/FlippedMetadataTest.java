@@ -7,7 +7,6 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.CheckpointFile;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
 import java.io.IOException;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.storage.StorageMemory;
+import dev.gramme.storage.settings.StorageMemory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

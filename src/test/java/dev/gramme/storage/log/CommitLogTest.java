@@ -5,15 +5,14 @@ import static dev.gramme.storage.Fixture.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.storage.Durability;
 import dev.gramme.storage.Fixture;
-import dev.gramme.storage.PersistCallback;
-import dev.gramme.storage.StorageMemory;
-import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.file.UnavailableFiles;
+import dev.gramme.storage.settings.Durability;
+import dev.gramme.storage.settings.StorageMemory;
+import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

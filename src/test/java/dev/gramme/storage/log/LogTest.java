@@ -13,14 +13,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.encoding.Slices;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Fixture;
-import dev.gramme.storage.PersistCallback;
-import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.file.UnavailableFiles;
+import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -453,7 +452,8 @@ class LogTest {
 
         recover(new ArrayList<>());
 
-        assertEquals(List.of(List.of(fsyncedEnd, end), List.of(end, end + LogFormat.MARKER_BYTES)), recoveryDisk.writes);
+        assertEquals(
+                List.of(List.of(fsyncedEnd, end), List.of(end, end + LogFormat.MARKER_BYTES)), recoveryDisk.writes);
         assertEquals(1, recoveryDisk.fsynced);
     }
 

@@ -2,14 +2,14 @@ package dev.gramme.storage.scrub;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.file.PinnedVersion;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
 import dev.gramme.storage.file.StateFile;
-import dev.gramme.storage.partition.PartitionCompaction;
-import dev.gramme.storage.partition.PartitionFiles;
+import dev.gramme.storage.partition.files.PartitionCompaction;
+import dev.gramme.storage.partition.files.PartitionFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +56,10 @@ class PartitionCheckTest {
     private void fill(int keys, int sstables, int valueBytes) {
         for (int run = 0; run < sstables; run++) {
             Fixture.flushSstable(
-                    storage, IntStream.range(run * keys / sstables, (run + 1) * keys / sstables), valueBytes, ++counter);
+                    storage,
+                    IntStream.range(run * keys / sstables, (run + 1) * keys / sstables),
+                    valueBytes,
+                    ++counter);
         }
     }
 

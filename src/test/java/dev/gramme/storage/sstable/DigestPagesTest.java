@@ -71,7 +71,8 @@ class DigestPagesTest {
     @Tag("slow")
     void backups_and_repairs_read_the_digests_and_the_changed_states(int keys) throws IOException {
         for (int run = 0; run < SSTABLES; run++) {
-            Fixture.flushSstable(storage, IntStream.range(run * keys / SSTABLES, (run + 1) * keys / SSTABLES), 1_000, run + 1);
+            Fixture.flushSstable(
+                    storage, IntStream.range(run * keys / SSTABLES, (run + 1) * keys / SSTABLES), 1_000, run + 1);
         }
         long fileBytes = Files.size(directory.resolve("node/partitions/0000.mv"));
         // Fills the cache of inner pages.

@@ -1,6 +1,6 @@
 package dev.gramme.testing.generators;
 
-import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import org.jspecify.annotations.Nullable;
 
 /** A background budget that a test opens and closes. */

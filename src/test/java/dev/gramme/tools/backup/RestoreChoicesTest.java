@@ -69,7 +69,8 @@ class RestoreChoicesTest {
                         "--backup " + production.name() + "  is of cluster 1, whose oldest backup is " + first.name(),
                         "--backup " + drill.name());
 
-        new FirstRestoreMarker(node.client(), FirstRestoreMarker.nameOf("demo", "1")).recordCompletion(production.name());
+        new FirstRestoreMarker(node.client(), FirstRestoreMarker.nameOf("demo", "1"))
+                .recordCompletion(production.name());
         backUp("2");
         assertThat(run(0, "restore")).contains("has replaced");
     }

@@ -1,9 +1,9 @@
 package dev.gramme.http.dynamodb.request;
 
-import dev.gramme.http.Problem;
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.table.Refusal;

@@ -2,9 +2,9 @@ package dev.gramme.http.dynamodb.request;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;

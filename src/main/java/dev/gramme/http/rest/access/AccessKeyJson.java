@@ -3,7 +3,7 @@ package dev.gramme.http.rest.access;
 import dev.gramme.api.access.AccessKeyList;
 import dev.gramme.api.access.AccessKeyRequest;
 import dev.gramme.api.access.Identity;
-import dev.gramme.http.ProblemException;
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;

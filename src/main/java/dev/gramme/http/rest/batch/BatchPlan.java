@@ -2,11 +2,11 @@ package dev.gramme.http.rest.batch;
 
 import dev.gramme.http.Client;
 import dev.gramme.http.KeyPathFilter;
-import dev.gramme.http.Problem;
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.deletion.BackgroundDeletes;

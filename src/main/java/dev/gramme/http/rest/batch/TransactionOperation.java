@@ -2,12 +2,12 @@ package dev.gramme.http.rest.batch;
 
 import dev.gramme.http.Client;
 import dev.gramme.http.KeyPathFilter;
-import dev.gramme.http.Problem;
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.JsonBody;

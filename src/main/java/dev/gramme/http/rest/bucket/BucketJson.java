@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketPropertiesBuilder;

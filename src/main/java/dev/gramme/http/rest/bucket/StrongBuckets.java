@@ -1,9 +1,9 @@
 package dev.gramme.http.rest.bucket;
 
-import dev.gramme.http.NewStreams;
-import dev.gramme.http.Problem;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.catalogue.NewStreams;
 import dev.gramme.http.listing.Readings;
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.ChangeStream;

@@ -2,9 +2,9 @@ package dev.gramme.http.rest.cluster;
 
 import dev.gramme.api.backup.SnapshotState;
 import dev.gramme.http.MeasuredOperation;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;

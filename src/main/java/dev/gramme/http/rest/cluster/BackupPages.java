@@ -1,8 +1,8 @@
 package dev.gramme.http.rest.cluster;
 
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.ConcurrencyLimit;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.encoding.ByteReader;
@@ -14,10 +14,10 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.BackupSection;
+import dev.gramme.protocol.backup.BundledAnswer;
 import dev.gramme.protocol.backup.KeyFilter;
+import dev.gramme.protocol.backup.LeafRanges;
 import dev.gramme.protocol.codec.FieldCodec;
-import dev.gramme.protocol.message.BundledAnswer;
-import dev.gramme.protocol.message.LeafRanges;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;

@@ -15,7 +15,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.controlplane.admin.SiteStatus;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;

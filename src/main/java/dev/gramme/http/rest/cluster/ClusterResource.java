@@ -6,7 +6,7 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.cluster.NodeLoad;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.LocalNode;

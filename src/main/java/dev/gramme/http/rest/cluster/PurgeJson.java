@@ -2,7 +2,7 @@ package dev.gramme.http.rest.cluster;
 
 import dev.gramme.api.cluster.PurgeSums;
 import dev.gramme.api.cluster.Purges;
-import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.core.report.PurgeReport;
 import dev.gramme.runtime.metrics.PurgeStatistics;
 import java.time.Instant;
 

@@ -4,15 +4,15 @@ import dev.gramme.api.cluster.NodeChange;
 import dev.gramme.api.cluster.Plan;
 import dev.gramme.api.cluster.RingHead;
 import dev.gramme.api.cluster.RingOwners;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -82,7 +82,7 @@ final class RingJson {
         return Reply.json(200, of(Objects.requireNonNull(outcome.plan()), hasOwners, moreWarnings));
     }
 
-    /** @throws dev.gramme.http.ProblemException with the reason, if the command was refused */
+    /** @throws dev.gramme.http.problem.ProblemException with the reason, if the command was refused */
     static void refuse(ClusterCommandOutcome outcome) {
         if (!outcome.refusal().isEmpty()) {
             throw ProblemKind.RING_REFUSED.failed(outcome.refusal());

@@ -1,8 +1,8 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.Problem;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;

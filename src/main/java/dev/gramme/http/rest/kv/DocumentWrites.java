@@ -1,11 +1,11 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.Problem;
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.Preferences;

@@ -1,9 +1,9 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.MeasuredOperation;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.RequestOptionsParser;

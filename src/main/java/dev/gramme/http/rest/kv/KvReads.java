@@ -1,7 +1,7 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.ReadParameters;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;

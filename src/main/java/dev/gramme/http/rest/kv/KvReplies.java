@@ -2,10 +2,10 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.Problem;
-import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.EntityTag;

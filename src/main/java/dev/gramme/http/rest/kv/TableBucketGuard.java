@@ -1,7 +1,7 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.http.ProblemException;
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemException;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.Key;

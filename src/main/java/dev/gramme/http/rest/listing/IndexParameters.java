@@ -1,6 +1,6 @@
 package dev.gramme.http.rest.listing;
 
-import dev.gramme.http.ProblemKind;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.http.rest.ValueForm;

@@ -44,7 +44,8 @@ public final class Increment {
     /** Keeps the chain's state of a key if all its copies have that digest. Otherwise the state must be offered. */
     public boolean keepIfUnchanged(List<Message.KeyState> replicas) {
         Message.KeyState first = replicas.getFirst();
-        return replicas.stream().allMatch(replica -> replica.digest() == first.digest()) && before.tickOff(first, partitions);
+        return replicas.stream().allMatch(replica -> replica.digest() == first.digest())
+                && before.tickOff(first, partitions);
     }
 
     /** Merges the states of a key, as anti-entropy would. */

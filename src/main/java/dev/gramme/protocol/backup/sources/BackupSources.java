@@ -143,9 +143,11 @@ public final class BackupSources {
         return Math.max(1, Math.ceilDiv(ring.ownersPerPartition(), 2));
     }
 
-    private static long count(Ring ring, int partition, Map<NodeId, ReplicaCondition> conditions, ReplicaCondition worst) {
+    private static long count(
+            Ring ring, int partition, Map<NodeId, ReplicaCondition> conditions, ReplicaCondition worst) {
         return ring.owners(partition).stream()
-                .filter(owner -> conditions.get(owner) instanceof ReplicaCondition condition && condition.compareTo(worst) <= 0)
+                .filter(owner ->
+                        conditions.get(owner) instanceof ReplicaCondition condition && condition.compareTo(worst) <= 0)
                 .count();
     }
 }

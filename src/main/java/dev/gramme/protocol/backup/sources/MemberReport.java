@@ -2,7 +2,7 @@ package dev.gramme.protocol.backup.sources;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.backup.sources;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.PageFences;
+import dev.gramme.protocol.backup.ReplicaCondition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -124,7 +124,9 @@ public final class PartitionRead {
 
     /** Whether the read has every write that a majority of the partition's owners had acknowledged. */
     public boolean isComplete() {
-        return sources.isOfOneNode() ? !conditions.isEmpty() && incomplete().isEmpty() : sources.areEnough(partition, conditions);
+        return sources.isOfOneNode()
+                ? !conditions.isEmpty() && incomplete().isEmpty()
+                : sources.areEnough(partition, conditions);
     }
 
     /** Returns the members that may hold writes which this read has missed. */
@@ -191,6 +193,7 @@ public final class PartitionRead {
         Map<NodeId, ReplicaCondition> others = new TreeMap<>(conditions);
         others.keySet().removeAll(members);
         return sources.areEnough(partition, others)
-                && (Collections.disjoint(members, conditions(ReplicaCondition.INTACT)) || sources.areMajority(partition, others));
+                && (Collections.disjoint(members, conditions(ReplicaCondition.INTACT))
+                        || sources.areMajority(partition, others));
     }
 }

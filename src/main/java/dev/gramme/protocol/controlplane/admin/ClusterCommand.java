@@ -2,7 +2,7 @@ package dev.gramme.protocol.controlplane.admin;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.identity.RejectedPeers;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.List;
 
 /**
@@ -17,7 +17,11 @@ import java.util.List;
  * @param clusterId empty until the members have agreed on one
  */
 public record ClusterSnapshot(
-        List<MemberState> members, List<String> problems, RingStatus ring, String clusterId, RejectedPeers rejectedPeers) {
+        List<MemberState> members,
+        List<String> problems,
+        RingStatus ring,
+        String clusterId,
+        RejectedPeers rejectedPeers) {
     /**
      * One node.
      *

@@ -5,7 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Rejection;
 import dev.gramme.model.text.Units;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.controlplane.ControlEffect;
-import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -2,8 +2,8 @@ package dev.gramme.protocol.controlplane.admin;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message.StorageReport;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;

@@ -4,7 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingDiff;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -153,10 +153,10 @@ final class PlanWarnings {
                 .filter(descriptor -> !descriptor.zone().equals(RingMember.UNLABELLED_ZONE))
                 .filter(descriptor -> after.members().containsKey(descriptor.id())
                         && !after.zoneOf(descriptor.id()).equals(descriptor.zone()))
-                .map(descriptor ->
-                        descriptor.id() + " will be in zone " + after.zoneOf(descriptor.id()) + ", but was started in zone "
-                                + descriptor.zone() + ": correct its --zone, or stage `gramme cluster zone " + descriptor.id()
-                                + " " + descriptor.zone() + "`")
+                .map(descriptor -> descriptor.id() + " will be in zone " + after.zoneOf(descriptor.id())
+                        + ", but was started in zone "
+                        + descriptor.zone() + ": correct its --zone, or stage `gramme cluster zone " + descriptor.id()
+                        + " " + descriptor.zone() + "`")
                 .toList();
     }
 

@@ -4,8 +4,8 @@ import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -96,7 +96,8 @@ final class PlannedMembers {
         if (change.kind() == StagedChange.Kind.JOIN) {
             byId.put(evicted.id(), evicted);
             needsClaim = true;
-        } else if (change.successor() instanceof NodeId id && descriptors.get(id) instanceof MemberDescriptor successor) {
+        } else if (change.successor() instanceof NodeId id
+                && descriptors.get(id) instanceof MemberDescriptor successor) {
             byId.put(id, new RingMember(id, successor.zone(), evicted.weight()));
             needsClaim = true;
         }

@@ -7,8 +7,8 @@ import dev.gramme.model.ring.RingDiff;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -95,7 +95,8 @@ final class RingPlanner {
         warnings.addAll(PlanWarnings.of(settled, after, excluded));
         warnings.addAll(ChosenQuorums.warnings(changeValidator.buckets(), settled, after));
         warnings.addAll(PlanWarnings.ofConfiguredZones(after, descriptors.values()));
-        warnings.addAll(PlanWarnings.ofOlderMembers(settled, after, olderThan(Formats.SHRINKING, descriptors.values())));
+        warnings.addAll(
+                PlanWarnings.ofOlderMembers(settled, after, olderThan(Formats.SHRINKING, descriptors.values())));
         warnings.addAll(PlanWarnings.ofForgottenLosses(
                 settled, after, excluded, olderThan(Formats.INHERITED_LOSSES, descriptors.values())));
         if (hasSites) {

@@ -2,7 +2,7 @@ package dev.gramme.protocol.controlplane.eviction;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.follow.KnownCluster;
-import dev.gramme.protocol.message.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,7 +27,8 @@ final class LivenessTimers {
         }
         intervals.keySet().retainAll(cluster.topology().membersAndEvicted());
         for (NodeId node : cluster.topology().membersAndEvicted()) {
-            long bootId = cluster.descriptors().get(node) instanceof MemberDescriptor descriptor ? descriptor.bootId() : 0;
+            long bootId =
+                    cluster.descriptors().get(node) instanceof MemberDescriptor descriptor ? descriptor.bootId() : 0;
             intervals.merge(
                     node,
                     new Interval(cluster.isDown(node), bootId, atNanos),

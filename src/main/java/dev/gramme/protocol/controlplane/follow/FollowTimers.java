@@ -1,8 +1,8 @@
 package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.message.PodStatus;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.PodStatus;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;

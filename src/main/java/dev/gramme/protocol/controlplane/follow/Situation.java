@@ -2,7 +2,7 @@ package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.cluster.PodStatus;
 import java.util.SortedMap;
 import java.util.SortedSet;
 

@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
-import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.cluster.PodStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.message.PodStatus;
+import dev.gramme.protocol.message.cluster.PodStatus;
 
 /**
  * The result of one attempt to read how many pods the node's Kubernetes StatefulSet asks for. A node with

@@ -3,8 +3,8 @@ package dev.gramme.protocol.controlplane.identity;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.membership.MemberWarnings;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.IdentityReport;
+import dev.gramme.protocol.message.cluster.IdentityReport;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,7 +38,8 @@ final class Callers {
     /** By boot id, because two clusters may use the same node ids. */
     private final SortedMap<Long, Caller> byBoot = new TreeMap<>();
 
-    void heard(MemberDescriptor descriptor, IdentityReport identityReport, Optional<Rejection> rejection, long nowNanos) {
+    void heard(
+            MemberDescriptor descriptor, IdentityReport identityReport, Optional<Rejection> rejection, long nowNanos) {
         Caller before = byBoot.get(descriptor.bootId());
         if (before == null) {
             // A new process calls from this address, so an earlier one there has ended, and so has any dispute with it.

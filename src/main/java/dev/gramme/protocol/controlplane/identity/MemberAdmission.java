@@ -10,10 +10,10 @@ import dev.gramme.protocol.controlplane.identity.AdmissionRules.Witness;
 import dev.gramme.protocol.controlplane.identity.Callers.Caller;
 import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.IdentityReport;
-import dev.gramme.protocol.message.IdentityReport.Fact;
+import dev.gramme.protocol.message.cluster.IdentityReport;
+import dev.gramme.protocol.message.cluster.IdentityReport.Fact;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -82,7 +82,8 @@ public final class MemberAdmission {
     public Step judge(MemberDescriptor sender, Message.Sync sync, long nowNanos) {
         boolean isOlder = sender.wireFormat() < Formats.CLUSTER_IDS;
         IdentityReport theirs = isOlder
-                ? OlderIdentityReport.of(sender, sync.ring(), ring.newestTopology().latest())
+                ? OlderIdentityReport.of(
+                        sender, sync.ring(), ring.newestTopology().latest())
                 : sync.identityReport();
         boolean hasRing = (theirs == null ? sender.progress().settled() : theirs.ringVersion()) > 0;
         if (!hasRing && rejectedPeers().isShutOut()) {
@@ -94,7 +95,8 @@ public final class MemberAdmission {
             boolean isAdmitted = swim.senderKind(sender.id(), sender.bootId()) == SenderKind.MEMBER;
             return !hasRing || (isAdmitted && !isRejected(sender.bootId())) ? Step.MERGE : Step.ANSWER;
         }
-        boolean hasJudged = isOlder || theirs.judgedBootId() == swim.localDescriptor().bootId();
+        boolean hasJudged =
+                isOlder || theirs.judgedBootId() == swim.localDescriptor().bootId();
         Optional<Rejection> ours = rejectionOf(sender, theirs);
         boolean isDecided = hasJudged || !hasRing;
         Optional<Rejection> rejection = ours.isEmpty() && hasJudged ? Rejection.fromText(theirs.rejection()) : ours;
@@ -121,8 +123,8 @@ public final class MemberAdmission {
                 : rules.rejection(sender, theirs, () -> {
                     List<Witness> witnesses = new ArrayList<>(List.of(witness(sender, theirs)));
                     admitted()
-                            .forEach(descriptor -> witnesses.add(
-                                    new Witness(descriptor.id(), descriptor.progress().settled(), false)));
+                            .forEach(descriptor -> witnesses.add(new Witness(
+                                    descriptor.id(), descriptor.progress().settled(), false)));
                     callers.all()
                             .filter(caller -> rules.rejectionOfIdentity(caller.descriptor(), caller.identityReport())
                                     .isEmpty())
@@ -211,7 +213,8 @@ public final class MemberAdmission {
         callers.all()
                 .filter(Caller::isRejected)
                 .forEach(caller -> reasons.put(
-                        caller.descriptor().id(), caller.rejection().orElseThrow().reason()));
+                        caller.descriptor().id(),
+                        caller.rejection().orElseThrow().reason()));
         Ring settled = ring.newestTopology().settled();
         return new RejectedPeers(
                 reasons, reasons.keySet().stream().anyMatch(settled.memberIds()::contains) && !hasMajority(settled));

@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane.rollback;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.protocol.message.DiskEpoch;
+import dev.gramme.protocol.message.cluster.DiskEpoch;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.controlplane.rollback;
 
-import dev.gramme.protocol.message.DiskEpoch;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.cluster.DiskEpoch;
 import org.jspecify.annotations.Nullable;
 
 /** Another member, which remembers how far this node's disk has come. This class decides when it is due a message. */

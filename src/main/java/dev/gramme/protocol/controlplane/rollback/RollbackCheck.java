@@ -10,9 +10,9 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.Swim;
-import dev.gramme.protocol.message.DiskEpoch;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.cluster.DiskEpoch;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -97,7 +97,9 @@ public final class RollbackCheck {
         boolean isRolledBack = false;
         if (swim.senderKind(from, epochs.bootId()) == SenderKind.MEMBER && epochs.receiverBootId() == bootId) {
             journal.remember(
-                    from, epochs.own(), Objects.requireNonNull(swim.descriptor(from)).wireFormat());
+                    from,
+                    epochs.own(),
+                    Objects.requireNonNull(swim.descriptor(from)).wireFormat());
             DiskEpochWitness witness = witnesses.get(from);
             if (witness != null) {
                 witness.heard(epochs);
@@ -205,7 +207,8 @@ public final class RollbackCheck {
         if (awaited.isEmpty() || silent.size() < awaited.size()) {
             deadlineNanos = Math.min(deadlineNanos, timeoutAtNanos);
             hasHeardEnough = nowNanos >= deadlineNanos
-                    || silent.stream().allMatch(member -> swim.descriptors().containsKey(member) && !swim.isAlive(member));
+                    || silent.stream()
+                            .allMatch(member -> swim.descriptors().containsKey(member) && !swim.isAlive(member));
         }
     }
 

@@ -5,7 +5,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.DiskEpochCodec;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.message.DiskEpoch;
+import dev.gramme.protocol.message.cluster.DiskEpoch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

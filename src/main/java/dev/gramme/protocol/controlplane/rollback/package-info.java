@@ -4,7 +4,7 @@
  *
  * <h2>Marks and witnesses</h2>
  *
- * <p>A node fsyncs a new {@link dev.gramme.protocol.message.DiskEpoch} after each start, and once a second while its log
+ * <p>A node fsyncs a new {@link dev.gramme.protocol.message.cluster.DiskEpoch} after each start, and once a second while its log
  * grows. It then tells the other members, its <em>witnesses</em>, which save the mark within a second. An idle cluster
  * makes no marks and sends nothing. No crash can take back a mark that a witness knows, so a disk that lacks one was
  * rolled back. The node then takes new actors and marks all its partitions incomplete. That discards nothing, so one

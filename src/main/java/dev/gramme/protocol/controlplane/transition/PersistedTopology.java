@@ -3,7 +3,7 @@ package dev.gramme.protocol.controlplane.transition;
 import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;

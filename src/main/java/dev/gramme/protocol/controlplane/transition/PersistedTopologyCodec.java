@@ -9,7 +9,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.RingSnapshotCodec;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;

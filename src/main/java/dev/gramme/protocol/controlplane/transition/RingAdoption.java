@@ -5,8 +5,8 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Rejection;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -136,7 +136,8 @@ public final class RingAdoption {
         boolean isForgotten =
                 hasForgottenRing(theirs) || (theirs.equals(mine) && hasForgottenTransition(proposal, descriptors));
         if (mine.version() == 0 || isForgotten) {
-            boolean mayAdopt = proposal == null || bootstrap.mayAdoptTransitionFrom(from, theirs, proposal, descriptors);
+            boolean mayAdopt =
+                    proposal == null || bootstrap.mayAdoptTransitionFrom(from, theirs, proposal, descriptors);
             return mayAdopt ? new Decision.AdoptWithoutMemory(isForgotten) : new Decision.Ignore();
         }
         if (theirs.version() > mine.version()) {
@@ -184,7 +185,10 @@ public final class RingAdoption {
     }
 
     /** Whether this node took part in this transition before it lost its disk. */
-    private boolean hasForgottenTransition(@Nullable Proposal inProgress, SortedMap<NodeId, MemberDescriptor> descriptors) {
-        return inProgress != null && transition.proposal() == null && wipedFirstNode.tookPartIn(inProgress, descriptors);
+    private boolean hasForgottenTransition(
+            @Nullable Proposal inProgress, SortedMap<NodeId, MemberDescriptor> descriptors) {
+        return inProgress != null
+                && transition.proposal() == null
+                && wipedFirstNode.tookPartIn(inProgress, descriptors);
     }
 }

@@ -6,9 +6,9 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.StagedChange;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -59,7 +59,8 @@ public final class RingBootstrap {
         // might have.
         boolean isRingKnown = hasReceivedRing || !hasMemberAnswered;
         for (MemberDescriptor descriptor : descriptors.values()) {
-            isRingKnown |= descriptor.progress().settled() > 0 && !descriptor.id().equals(self);
+            isRingKnown |=
+                    descriptor.progress().settled() > 0 && !descriptor.id().equals(self);
         }
         Ring listed = listedRing;
         return isRingKnown || listed == null ? null : firstRing(listed, descriptors);

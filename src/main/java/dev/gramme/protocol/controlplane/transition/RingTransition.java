@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Invariants;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;

@@ -7,7 +7,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -19,8 +19,8 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.get.GetOperation;
 import dev.gramme.protocol.coordinator.get.ReservedRead;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.report.MetricEvent;
 
 /**
  * Turns a {@link MergedPage} into the client's answer. {@link ListedKeyReads} says which keys to read. If the page has

@@ -9,7 +9,7 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.replica.ReadResult;
 
 /**
  * Keeps the losing copy of a hedged put from acting late. Its idempotency key is not enough for that: the slow node may

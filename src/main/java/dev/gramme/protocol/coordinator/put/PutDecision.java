@@ -5,7 +5,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
-import dev.gramme.protocol.core.WriteResult;
+import dev.gramme.protocol.core.replica.WriteResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

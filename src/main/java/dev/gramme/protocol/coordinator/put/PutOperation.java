@@ -15,11 +15,11 @@ import dev.gramme.protocol.coordinator.QuorumRules;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.WriteId;
-import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.hedge.RequestKind;
+import dev.gramme.protocol.core.replica.WriteResult;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -340,7 +340,8 @@ public final class PutOperation extends Operation implements WriteWaiter {
     }
 
     private void answerIfDecided(EventContext event) {
-        PutOutcome outcome = isAnswered ? null : decision.outcome(event.cluster().view());
+        PutOutcome outcome =
+                isAnswered ? null : decision.outcome(event.cluster().view());
         if (outcome != null) {
             answer(outcome, event);
         }

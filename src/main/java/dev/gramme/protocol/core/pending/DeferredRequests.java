@@ -1,8 +1,8 @@
 package dev.gramme.protocol.core.pending;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

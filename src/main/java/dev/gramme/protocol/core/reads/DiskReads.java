@@ -2,10 +2,10 @@ package dev.gramme.protocol.core.reads;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;

@@ -1,8 +1,8 @@
 package dev.gramme.protocol.core.reads;
 
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,6 @@
 package dev.gramme.protocol.dataplane.background;
 
-import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.background.BackgroundBudgets;
 
 /**
  * Throttles background work, such as repair and backups, so that it does not slow clients down (Dynamo, section 6.5).

@@ -1,7 +1,7 @@
 package dev.gramme.protocol.dataplane.background;
 
-import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;

@@ -1,6 +1,6 @@
 package dev.gramme.protocol.dataplane.background;
 
-import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import java.util.Map;
 
 /**

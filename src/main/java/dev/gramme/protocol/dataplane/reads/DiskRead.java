@@ -1,7 +1,7 @@
 package dev.gramme.protocol.dataplane.reads;
 
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.dataplane.PlaneEffects;
 import org.jspecify.annotations.Nullable;

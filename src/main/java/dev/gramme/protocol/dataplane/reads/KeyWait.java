@@ -2,8 +2,8 @@ package dev.gramme.protocol.dataplane.reads;
 
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.PlaneEffects;
 import java.util.ArrayDeque;

@@ -9,9 +9,9 @@ import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.core.hedge.RequestKind;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.PlaneEffects;
 import dev.gramme.protocol.dataplane.StaleRequestGuard;
@@ -217,8 +217,8 @@ public final class ParkedEvents {
     }
 
     public void tick(EventContext context, PlaneEffects out) {
-        long timeoutNanos =
-                Math.max(Hedging.MIN_HEDGE_DELAY_NANOS, hedging.hedgeDelayNanos(RequestKind.READ, KeyLoads.HUNG_MILLIS));
+        long timeoutNanos = Math.max(
+                Hedging.MIN_HEDGE_DELAY_NANOS, hedging.hedgeDelayNanos(RequestKind.READ, KeyLoads.HUNG_MILLIS));
         long farNanos = context.cluster().sites().roundTripMillis() * EventContext.NANOS_PER_MILLI;
         loads.checkForStall(timeoutNanos + farNanos, context.nanos());
         for (Parked parked : byId.values()) {

@@ -7,7 +7,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.pace.ReclaimPace;
+import dev.gramme.protocol.core.background.ReclaimPace;
 import dev.gramme.protocol.dataplane.DataEffect;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -5,10 +5,10 @@ import dev.gramme.model.version.Visibility;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.sstable.EntryCursor;
-import dev.gramme.storage.sstable.Sstable;
-import dev.gramme.storage.sstable.SstableEntry;
 import dev.gramme.storage.sstable.Section;
 import dev.gramme.storage.sstable.Snapshot;
+import dev.gramme.storage.sstable.Sstable;
+import dev.gramme.storage.sstable.SstableEntry;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package dev.gramme.tools.backup.source;
 
 import dev.gramme.model.encoding.MalformedException;
-import dev.gramme.protocol.message.BundledAnswer;
+import dev.gramme.protocol.backup.BundledAnswer;
 import dev.gramme.tools.rest.RestClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;

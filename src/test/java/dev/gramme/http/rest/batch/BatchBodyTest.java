@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gramme.http.Chunks;
-import dev.gramme.http.ProblemException;
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.rest.FixedBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Now;

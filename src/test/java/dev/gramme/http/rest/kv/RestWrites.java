@@ -1,10 +1,10 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.rest.EntityTag;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.http.rest.RequestOptionsParser;

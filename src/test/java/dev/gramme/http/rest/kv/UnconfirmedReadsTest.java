@@ -2,9 +2,9 @@ package dev.gramme.http.rest.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Reservation;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.ObservedCoordinator;
-import dev.gramme.http.ProblemException;
 import dev.gramme.http.listing.Readings;
+import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.rest.FixedBuckets;
 import dev.gramme.http.rest.kv.MiniClusterCoordinator;
 import dev.gramme.model.request.Failure;

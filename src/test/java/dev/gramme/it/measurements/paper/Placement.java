@@ -9,7 +9,7 @@ import dev.gramme.model.ring.Token;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.RingSnapshotCodec;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;

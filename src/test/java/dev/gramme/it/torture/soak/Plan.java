@@ -1,7 +1,7 @@
 package dev.gramme.it.torture.soak;
 
 import dev.gramme.cli.server.HeapLimit;
-import dev.gramme.storage.StorageMemory;
+import dev.gramme.storage.settings.StorageMemory;
 
 /**
  * The times of a run, in seconds. They are shares of its length, so that ten generations of items are written, expire

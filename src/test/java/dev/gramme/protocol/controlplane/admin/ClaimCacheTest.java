@@ -10,7 +10,7 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.controlplane.ControlCluster;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import org.junit.jupiter.api.Test;
 
 /** The slow part of a plan, its claim, can be computed in advance by another thread. */

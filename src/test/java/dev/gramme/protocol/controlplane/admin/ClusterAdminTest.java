@@ -28,12 +28,12 @@ import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
 import dev.gramme.protocol.membership.CompatibilityCheck;
 import dev.gramme.protocol.membership.Timings;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message.StorageReport;
 import dev.gramme.protocol.message.ReplicaStatus;
-import dev.gramme.protocol.message.RingSnapshot;
-import dev.gramme.protocol.message.StagedChange;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
+import dev.gramme.protocol.message.cluster.StagedChange;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import dev.gramme.protocol.replica.DiskReserve;
 import java.util.ArrayList;
 import java.util.List;
@@ -621,7 +621,8 @@ class ClusterAdminTest {
                 Rejection.toText(CompatibilityCheck.rejectionOfReplicas(3, older, agreement.table(), true)),
                 "Upgrade that node");
         assertEquals(
-                Optional.empty(), CompatibilityCheck.rejectionOfReplicas(2, descriptors.get(N2), agreement.table(), true));
+                Optional.empty(),
+                CompatibilityCheck.rejectionOfReplicas(2, descriptors.get(N2), agreement.table(), true));
     }
 
     @Test

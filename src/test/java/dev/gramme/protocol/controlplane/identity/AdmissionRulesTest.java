@@ -10,9 +10,9 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.coordinator.FiveNodes;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.IdentityReport;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.IdentityReport;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -77,8 +77,8 @@ class AdmissionRulesTest {
         Set<IdentityReport.Fact> facts = Set.of(
                 isListed ? IdentityReport.Fact.LISTS_RECEIVER : IdentityReport.Fact.MEMBER,
                 wasKnown ? IdentityReport.Fact.KNEW_RECEIVER : IdentityReport.Fact.BACKED);
-        AdmissionRules rules =
-                new AdmissionRules(SELF, Topologies.settled(alone), ClusterIdentity.NONE.withId(ID), false, isFirstBoot);
+        AdmissionRules rules = new AdmissionRules(
+                SELF, Topologies.settled(alone), ClusterIdentity.NONE.withId(ID), false, isFirstBoot);
 
         assertThat(rules.rejection(CALLER, new IdentityReport(OTHER_ID, 2, ring.hash(), facts, 0, ""), List::of)
                         .isEmpty())

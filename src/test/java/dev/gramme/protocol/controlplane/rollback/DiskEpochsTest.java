@@ -11,10 +11,10 @@ import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.membership.Timings;
-import dev.gramme.protocol.message.DiskEpoch;
-import dev.gramme.protocol.message.MemberDescriptor;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.DiskEpoch;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -43,7 +43,8 @@ class DiskEpochsTest {
         }
 
         assertThat(epochs.accountsFor(FIRST_BOOT.latestOf(1))).isTrue();
-        assertThat(epochs.withNextEpoch(257).accountsFor(FIRST_BOOT.latestOf(1))).isFalse();
+        assertThat(epochs.withNextEpoch(257).accountsFor(FIRST_BOOT.latestOf(1)))
+                .isFalse();
     }
 
     @Test

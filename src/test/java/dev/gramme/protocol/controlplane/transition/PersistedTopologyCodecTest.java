@@ -12,7 +12,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import dev.gramme.testing.generators.RandomCluster;
 import java.util.Arrays;
 import java.util.BitSet;

@@ -14,7 +14,7 @@ import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.protocol.message.PurgeRequest;
-import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import java.util.BitSet;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
-import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

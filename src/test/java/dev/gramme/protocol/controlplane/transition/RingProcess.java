@@ -13,9 +13,9 @@ import dev.gramme.protocol.controlplane.RingAgreement;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KnownStorage;
-import dev.gramme.protocol.message.MemberDescriptor;
-import dev.gramme.protocol.message.RingSnapshot;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -116,7 +116,8 @@ public final class RingProcess {
     }
 
     public ClusterCommandOutcome execute(ClusterCommand command) {
-        ClusterCommandOutcome answer = agreement().administer(command, descriptors, world.liveness(), KnownStorage.NONE);
+        ClusterCommandOutcome answer =
+                agreement().administer(command, descriptors, world.liveness(), KnownStorage.NONE);
         afterEvent();
         return answer;
     }
@@ -197,7 +198,8 @@ public final class RingProcess {
         int now = bootId;
         boolean full = world.random.nextInt(100) < fullDiskPercent;
         if (world.lyingDisks) {
-            world.after(0, () -> inThisBoot(now, () -> handle(new ControlEvent.TopologyPersisted(keep.sequence(), ""))));
+            world.after(
+                    0, () -> inThisBoot(now, () -> handle(new ControlEvent.TopologyPersisted(keep.sequence(), ""))));
             world.after(world.random.nextInt(200), () -> inThisBoot(now, () -> disk = keep.topology()));
             return;
         }

@@ -6,7 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.protocol.dataplane.TransitionCluster;
-import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.BitSet;
 import java.util.SortedMap;
 import java.util.TreeMap;

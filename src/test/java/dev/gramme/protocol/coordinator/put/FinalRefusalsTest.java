@@ -10,7 +10,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;

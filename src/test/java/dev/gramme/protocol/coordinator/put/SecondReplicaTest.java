@@ -76,7 +76,8 @@ class SecondReplicaTest {
 
     @ParameterizedTest
     @CsvSource({"LOCAL, IN_SITE", "LOCAL, ANYWHERE", "SLOPPY, ANYWHERE"})
-    void another_node_of_the_site_keeps_the_second_copy_while_the_link_is_cut(Quorum quorum, SecondReplica secondReplica) {
+    void another_node_of_the_site_keeps_the_second_copy_while_the_link_is_cut(
+            Quorum quorum, SecondReplica secondReplica) {
         begin(quorum, secondReplica, "o1", "o2");
         assertThat(isAcknowledged()).isFalse();
         answer("r2", WriteAttempt.State.STORED);

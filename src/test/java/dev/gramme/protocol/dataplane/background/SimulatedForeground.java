@@ -1,6 +1,6 @@
 package dev.gramme.protocol.dataplane.background;
 
-import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.dataplane.DataPlane;
 import java.util.ArrayList;
 import java.util.Collections;

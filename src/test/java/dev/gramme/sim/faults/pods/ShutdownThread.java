@@ -1,8 +1,8 @@
 package dev.gramme.sim.faults.pods;
 
 import dev.gramme.protocol.controlplane.follow.StopWait;
-import dev.gramme.sim.NodeProcess;
-import dev.gramme.sim.SimNode;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import java.time.Duration;
 import java.util.Objects;

@@ -7,7 +7,7 @@ import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Asked;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.message.BundledAnswer;
+import dev.gramme.protocol.backup.BundledAnswer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

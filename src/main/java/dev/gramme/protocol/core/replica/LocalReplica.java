@@ -1,0 +1,79 @@
+package dev.gramme.protocol.core.replica;
+
+import dev.gramme.model.request.ClientWrite;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Port through which the coordinator reads and writes this node's own copies of keys, without a message: those that it
+ * holds as an owner, and the hints that it keeps for other owners. {@code Replica} implements it.
+ *
+ * <p>A write is visible at once and durable later. It returns a {@link WriteId}, with which the caller can
+ * {@linkplain Effects#await wait} for that. A state with a fence from before a purge is not stored, because it could
+ * bring a deleted value back.
+ */
+public interface LocalReplica {
+    /** Whether the disk takes writes. */
+    boolean isWritable();
+
+    /** Whether the disk takes writes that free space, as a full one usually does. */
+    boolean takesDeletes();
+
+    /** Whether new versions get an actor that this node will give up as soon as it can. */
+    boolean isActorProvisional();
+
+    /** Null if the partition's store can't be read. */
+    @Nullable
+    ReadResult read(int partition, Key key, ClusterState clusterState);
+
+    /** The digest of a state, which is quick if {@link #read} has just returned it. */
+    long digestOf(int partition, VersionSet state);
+
+    /** Passes a page of a listing to {@code then}, as another node would get it: at once, or in a later event. */
+    void list(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then);
+
+    /**
+     * Answers {@code client} with this node's items of a DynamoDB table that may have expired: at once, or in a later
+     * event.
+     */
+    void listExpired(long client, ListCommand.ExpiredItems command, EventContext event);
+
+    /**
+     * Fixes the time of a client's put, and with it the expiry. The node that the client asked does this once, so that
+     * a copy that is coordinated late makes a version as old as the request.
+     */
+    PutCommand withRequestTime(PutCommand command, EventContext event);
+
+    /**
+     * Writes a client's put as a new version, or renews the expiry of what the client has read.
+     *
+     * @param hintFor the owner for which this node keeps the write as a hint; null if this node owns the key
+     * @param unserved further owners for which this node keeps a hint
+     */
+    WriteResult write(
+            ClientWrite write, int partition, @Nullable NodeId hintFor, List<NodeId> unserved, EventContext event);
+
+    /**
+     * Keeps {@code state} as a hint for {@code owner}. The state is no older than {@code fence}.
+     *
+     * @return the id of the write; null if nothing was written
+     */
+    @Nullable
+    WriteId keepHint(int partition, Key key, NodeId owner, VersionSet state, PurgeFence fence, EventContext event);
+
+    /** Merges what a read has found into this node's own state. It is no older than {@code fence}. */
+    void repair(int partition, Key key, VersionSet state, PurgeFence fence, EventContext event);
+}

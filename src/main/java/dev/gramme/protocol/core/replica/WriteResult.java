@@ -1,0 +1,41 @@
+package dev.gramme.protocol.core.replica;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.message.StateDelta;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a client's write at the coordinator's own replica. */
+public sealed interface WriteResult {
+
+    /** Nothing was written. */
+    record Refused(Failure failure, String detail) implements WriteResult {}
+
+    /**
+     * The version is visible at this node, and will soon be durable.
+     *
+     * @param state what this node holds of the key now
+     * @param delta from what it held before; null unless this is a large document
+     * @param dot the unique id of the version
+     * @param time its timestamp, by the hybrid logical clock
+     * @param context what the client has seen now, for its next write
+     * @param siblings how many values a reader would see now, with the new version if it is a tombstone
+     * @param expiresMillis wall-clock time at which the version expires; 0 for never, or if no node knows it any more
+     * @param fence how recent {@code state} is, by a number that grows with each purge of tombstones
+     */
+    record Written(
+            WriteId writeId,
+            VersionSet state,
+            @Nullable StateDelta delta,
+            Dot dot,
+            long time,
+            CausalContext context,
+            int siblings,
+            long expiresMillis,
+            PurgeFence fence)
+            implements WriteResult {}
+}

@@ -1,0 +1,89 @@
+package dev.gramme.protocol.message.cluster;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.text.Rejection;
+import java.util.Collection;
+import java.util.Optional;
+
+/**
+ * The description that a member of the cluster publishes about itself by gossip. Only the member changes it. If a node
+ * hears two descriptors of one member, it keeps the one with the higher incarnation.
+ *
+ * @param bootId a random number that is new at each start
+ * @param incarnation raised with each change, and to refute a rumour that the member has failed. It begins with the
+ *     wall clock's milliseconds, so that a restarted node is above its earlier run
+ * @param servingState whether the member takes requests
+ * @param bridge the address at which it listens for other nodes, host:port
+ * @param http the address of its HTTP API, host:port
+ * @param zone its failure domain, such as a rack or a data centre
+ * @param weight the relative capacity with which it was started; the ring may have another one
+ * @param writable whether its disk accepts writes
+ * @param wireFormat the newest message format that it understands
+ * @param program its version of Gramme, for display
+ * @param storedBytes the approximate size of the states that it holds as an owner
+ * @param progress which ring it uses, and how far it has come in a change of the ring
+ */
+public record MemberDescriptor(
+        NodeId id,
+        long bootId,
+        long incarnation,
+        ServingState servingState,
+        String bridge,
+        String http,
+        String zone,
+        int weight,
+        boolean writable,
+        int wireFormat,
+        String program,
+        long storedBytes,
+        TransitionProgress progress) {
+    /**
+     * The milliseconds of the wall clock in 80,000 years. A higher number is an error or an attack, and adding one to
+     * it could overflow.
+     */
+    public static final long MAX_INCARNATION = 1L << 51;
+
+    /**
+     * Returns an error message that names a member too old for {@code feature}, which needs the wire format
+     * {@code format}; empty if all members understand it.
+     */
+    public static Optional<Rejection> rejectionOf(String feature, int format, Collection<MemberDescriptor> members) {
+        for (MemberDescriptor member : members) {
+            if (member.wireFormat < format) {
+                return Rejection.of(member.id + " runs an older version (" + member.program + ") that does not support "
+                        + feature + ": upgrade it first");
+            }
+        }
+        return Optional.empty();
+    }
+
+    public MemberDescriptor withIncarnation(long next) {
+        return new MemberDescriptor(
+                id,
+                bootId,
+                next,
+                servingState,
+                bridge,
+                http,
+                zone,
+                weight,
+                writable,
+                wireFormat,
+                program,
+                storedBytes,
+                progress);
+    }
+
+    /** The order of the constants is part of the wire format. */
+    public enum ServingState {
+        /** The member takes requests. */
+        SERVING,
+        /** The member is starting, or is not in the ring. It must not be asked. */
+        IDLE,
+        /**
+         * The member stops in order to restart. Requests to it cease at once, but it stays a member, and nobody
+         * suspects it.
+         */
+        LEAVING_FOR_RESTART
+    }
+}

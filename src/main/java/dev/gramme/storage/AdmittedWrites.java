@@ -1,9 +1,0 @@
-package dev.gramme.storage;
-
-/** Which writes the storage takes at the moment. */
-public enum AdmittedWrites {
-    ALL,
-    /** The disk is full, but its reserve has room. */
-    DELETES,
-    NONE
-}

@@ -1,0 +1,98 @@
+package dev.gramme.storage.checkpoint;
+
+import dev.gramme.protocol.core.background.BackgroundWork;
+import dev.gramme.storage.background.ThreadShutdown;
+import dev.gramme.storage.file.BackgroundReads;
+import dev.gramme.storage.hint.HintFile;
+import dev.gramme.storage.log.LogWriter;
+import dev.gramme.storage.space.SpaceMonitor;
+import dev.gramme.storage.stores.StateAndHintStores;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reclaims the space of delivered and replaced hints, by replacing the hint file with a copy of its live data. The
+ * checkpoints' thread decides when, and the copy runs in a thread of its own, so that neither waits for the other. The
+ * threshold is higher while clients write, unless the disk is nearly full. When clients are quiet, this class also
+ * deletes the files that the commit log keeps for reuse.
+ */
+final class HintCompaction {
+    private static final System.Logger LOG = System.getLogger(HintCompaction.class.getName());
+    private static final double TIMES_WHEN_BUSY = 2;
+
+    /** A few hints are replaced all the time, and would be copied after each checkpoint. */
+    private static final double TIMES_WHEN_BUSY_AND_SMALL = 4;
+
+    private static final int SMALL_BYTES = 8 << 20;
+    private static final double TIMES_WHEN_QUIET_OR_SHORT = 1.25;
+    private static final int RETRY_MILLIS = 60_000;
+
+    private final HintFile hints;
+    private final BackgroundReads reads;
+    private final LogWriter log;
+    private final SpaceMonitor space;
+    private final CheckpointPace pace;
+    private final String threadName;
+    private volatile long notBeforeNanos = System.nanoTime();
+    private volatile @Nullable Thread thread;
+
+    HintCompaction(StateAndHintStores stores, LogWriter log, CheckpointPace pace, SpaceMonitor space) {
+        this.threadName = "gramme-hints-" + stores.context().settings().node();
+        this.space = space;
+        this.hints = stores.hintFile();
+        this.reads = stores.context().buffers().backgroundReads();
+        this.log = log;
+        this.pace = pace;
+    }
+
+    /** Begins a compaction if one is due, and none is in progress. */
+    void startIfDue(boolean isQuiet) {
+        if (System.nanoTime() - notBeforeNanos < 0 || (thread instanceof Thread last && last.isAlive())) {
+            return;
+        }
+        if (isQuiet && !log.deleteSpares()) {
+            waitBeforeRetry();
+        }
+        double whenBusy = hints.liveBytes() < SMALL_BYTES ? TIMES_WHEN_BUSY_AND_SMALL : TIMES_WHEN_BUSY;
+        double times = isQuiet || space.tightness() > 0 ? TIMES_WHEN_QUIET_OR_SHORT : whenBusy;
+        if (isDue(times)) {
+            thread = Thread.ofPlatform().name(threadName).daemon().start(() -> tryToCompact(times));
+        }
+    }
+
+    /** Waits for the compaction in progress, which gives up once the {@link CheckpointPace} is stopped. */
+    void await() {
+        if (thread instanceof Thread last) {
+            ThreadShutdown.await(last);
+        }
+    }
+
+    private boolean isDue(double times) {
+        return hints.isWorthCompacting(times)
+                && hints.liveBytes() <= space.measure().rewriteRoom(space.isFull());
+    }
+
+    private void tryToCompact(double times) {
+        try (var counted = reads.of(BackgroundWork.CHECKPOINTS)) {
+            compact(times);
+        } catch (IOException | RuntimeException | Error failure) {
+            // If the file is damaged, its next reader reports it.
+            LOG.log(System.Logger.Level.WARNING, "The hints could not be compacted: {0}", failure.toString());
+            waitBeforeRetry();
+        }
+    }
+
+    /** Compacts the file if it is {@code times} as large as its live data. */
+    synchronized void compact(double times) throws IOException {
+        if (isDue(times)
+                && !hints.compact(bytes ->
+                        pace.restInCompaction(bytes) && !space.measure().isExhausted())) {
+            waitBeforeRetry();
+        }
+    }
+
+    private void waitBeforeRetry() {
+        notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
+    }
+}

@@ -1,0 +1,142 @@
+package dev.gramme.storage.file;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.storage.directory.AtomicFile;
+import dev.gramme.storage.directory.DamagedFileException;
+import dev.gramme.storage.directory.SmallFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The file {@code checkpoint}, called the <em>mark</em>, from which recovery starts. It says which log segments are
+ * still needed, and which version of each partition's file is valid. Each of these versions was fsynced before the mark
+ * was written. After a power failure a file may hold parts of later versions. A start ignores these, and reads the
+ * changes from the log.
+ *
+ * <p>The mark also keeps the fences. They contain a time, and a backup from before the <em>restore fence</em> is
+ * refused, because it could bring deleted values back. Internal purges don't raise it, because they remove nothing that
+ * a client wrote.
+ *
+ * @param needed the log segments that may have something that the files do not
+ * @param fileVersions by partition, the version of its file. The number of the hint file follows that of the last
+ *     partition
+ * @param namesAllFiles whether files that the mark doesn't name can be ignored. Older releases left out some valid
+ *     files
+ * @param purgedFences by partition, without those that are 0
+ * @param promisedFences by partition, without those that are 0
+ * @param restoreFences the same without the promises for internal purges
+ */
+public record CheckpointFile(
+        NeededSegments needed,
+        SortedMap<Integer, StateFile.FileVersion> fileVersions,
+        boolean namesAllFiles,
+        SortedMap<Integer, PurgeFence> purgedFences,
+        SortedMap<Integer, PurgeFence> promisedFences,
+        SortedMap<Integer, PurgeFence> restoreFences) {
+    private static final int FORMAT = 6;
+    private static final int LAST_WITHOUT_RESTORE_FENCES = 5;
+    /** The last format that has no block offsets, and that may omit valid files. */
+    private static final int LAST_WITHOUT_PLACES = 4;
+    /** Has the first segment that any file needs, and not those of single files. */
+    private static final int FIRST_RELEASED = 3;
+
+    public static final CheckpointFile NONE = new CheckpointFile(
+            new NeededSegments(1, new TreeMap<>()),
+            new TreeMap<>(),
+            false,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>());
+
+    /** Returns the mark with these files added, as valid files of an unknown version. */
+    public CheckpointFile withFiles(Collection<Integer> files) {
+        SortedMap<Integer, StateFile.FileVersion> all = new TreeMap<>(fileVersions);
+        files.forEach(file -> all.putIfAbsent(file, StateFile.FileVersion.UNKNOWN));
+        return new CheckpointFile(needed, all, true, purgedFences, promisedFences, restoreFences);
+    }
+
+    public void write(SmallFile file) throws IOException {
+        ByteWriter out =
+                new ByteWriter(16 + 16 * (3 * fileVersions.size() + purgedFences.size() + promisedFences.size()));
+        out.u8(FORMAT).varint(needed.first()).count(fileVersions.size());
+        for (Map.Entry<Integer, StateFile.FileVersion> entry : fileVersions.entrySet()) {
+            out.count(entry.getKey())
+                    .varint(entry.getValue().version())
+                    .varint(entry.getValue().rows())
+                    .varint(entry.getValue().block());
+        }
+        writeFences(out, purgedFences);
+        writeFences(out, promisedFences);
+        write(out, needed.later());
+        writeFences(out, restoreFences);
+        file.write(out.toBytes().array());
+    }
+
+    private static void write(ByteWriter out, SortedMap<Integer, Long> numbers) {
+        out.count(numbers.size());
+        for (Map.Entry<Integer, Long> entry : numbers.entrySet()) {
+            out.count(entry.getKey()).varint(entry.getValue());
+        }
+    }
+
+    /**
+     * Reads the mark; {@link #NONE} if there is no such file.
+     *
+     * @throws DamagedFileException if the file is damaged
+     */
+    public static CheckpointFile read(Path file) throws IOException {
+        return AtomicFile.decode(file, NONE, FIRST_RELEASED, FORMAT, CheckpointFile::decode);
+    }
+
+    private static CheckpointFile decode(ByteReader in, int format) {
+        long firstSegment = in.varint("a segment");
+        int size = in.items("partitions", 3);
+        SortedMap<Integer, StateFile.FileVersion> fileVersions = new TreeMap<>();
+        for (int i = 0; i < size; i++) {
+            fileVersions.put(
+                    in.count("a file", Ring.MAX_PARTITIONS),
+                    new StateFile.FileVersion(
+                            in.varint("a version"),
+                            in.varint("a size"),
+                            format > LAST_WITHOUT_PLACES ? in.varint("a block") : 0));
+        }
+        SortedMap<Integer, PurgeFence> purgedFences = readFences(in);
+        SortedMap<Integer, PurgeFence> promisedFences = readFences(in);
+        SortedMap<Integer, Long> later = format == FIRST_RELEASED ? new TreeMap<>() : readNumbers(in, "a segment");
+        return new CheckpointFile(
+                new NeededSegments(firstSegment, later),
+                fileVersions,
+                format > LAST_WITHOUT_PLACES,
+                purgedFences,
+                promisedFences,
+                format > LAST_WITHOUT_RESTORE_FENCES ? readFences(in) : promisedFences);
+    }
+
+    /** Reads a number for each of some files. */
+    private static SortedMap<Integer, Long> readNumbers(ByteReader in, String what) {
+        int size = in.items("files", 2);
+        SortedMap<Integer, Long> numbers = new TreeMap<>();
+        for (int i = 0; i < size; i++) {
+            numbers.put(in.count("a file", Ring.MAX_PARTITIONS), in.varint(what));
+        }
+        return numbers;
+    }
+
+    private static void writeFences(ByteWriter out, SortedMap<Integer, PurgeFence> fences) {
+        out.count(fences.size());
+        fences.forEach((partition, fence) -> out.count(partition).fence(fence));
+    }
+
+    private static SortedMap<Integer, PurgeFence> readFences(ByteReader in) {
+        SortedMap<Integer, PurgeFence> fences = new TreeMap<>();
+        readNumbers(in, "a fence").forEach((partition, value) -> fences.put(partition, PurgeFence.of(value)));
+        return fences;
+    }
+}

@@ -1,0 +1,9 @@
+package dev.gramme.storage.partition;
+
+/** Which writes the storage takes at the moment. */
+public enum AdmittedWrites {
+    ALL,
+    /** The disk is full, but its reserve has room. */
+    DELETES,
+    NONE
+}

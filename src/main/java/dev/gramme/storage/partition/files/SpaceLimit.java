@@ -1,0 +1,23 @@
+package dev.gramme.storage.partition.files;
+
+import dev.gramme.storage.file.StoreRewrite;
+
+/**
+ * The threshold from which a partition's file is replaced by a copy of its live data, to free the space of overwritten
+ * and deleted data. Both conditions must hold.
+ *
+ * @param times the file must be more than this many times as large as its live data
+ * @param minFreedBytes the least that the copy must free
+ */
+public record SpaceLimit(double times, long minFreedBytes) {
+    /** For a file after deletes, whose space later writes are unlikely to reuse. */
+    public static final SpaceLimit TIGHT = new SpaceLimit(1.25, 0);
+
+    public SpaceLimit orStricter(SpaceLimit other) {
+        return new SpaceLimit(Math.min(times, other.times), Math.min(minFreedBytes, other.minFreedBytes));
+    }
+
+    boolean isExceeded(long fileBytes, long neededBytes) {
+        return StoreRewrite.isWorthwhile(fileBytes, neededBytes, times) && fileBytes - neededBytes >= minFreedBytes;
+    }
+}

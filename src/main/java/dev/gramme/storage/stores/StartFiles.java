@@ -1,0 +1,81 @@
+package dev.gramme.storage.stores;
+
+import dev.gramme.storage.directory.DamagedFileException;
+import dev.gramme.storage.directory.DataDirectory;
+import dev.gramme.storage.directory.IncompletePartitionsFile;
+import dev.gramme.storage.directory.LogEndMarker;
+import dev.gramme.storage.file.CheckpointFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * The metadata files that a start needs before it can replay the commit log. If one is damaged, the node assumes the
+ * worst, and marks all partitions as incomplete.
+ */
+public record StartFiles(IncompletePartitionsFile incomplete, LogEndMarker logEnd, CheckpointFile checkpoint) {
+    /**
+     * Reads the files.
+     *
+     * @param onDamage receives a sentence about each damaged file
+     * @throws IOException if one can't be read for now, or can't be replaced
+     */
+    public static StartFiles read(DataDirectory directory, int partitions, Consumer<String> onDamage)
+            throws IOException {
+        IncompletePartitionsFile incomplete = readIncomplete(directory, partitions, onDamage);
+        return new StartFiles(
+                incomplete,
+                readLogEnd(directory, incomplete, onDamage),
+                readCheckpoint(directory, incomplete, partitions, onDamage));
+    }
+
+    private static IncompletePartitionsFile readIncomplete(
+            DataDirectory directory, int partitions, Consumer<String> onDamage) throws IOException {
+        try {
+            return IncompletePartitionsFile.read(directory.root(), partitions);
+        } catch (DamagedFileException damaged) {
+            IncompletePartitionsFile all = IncompletePartitionsFile.createWithAll(directory.root(), partitions);
+            onDamage.accept(String.valueOf(damaged.getMessage()));
+            return all;
+        }
+    }
+
+    private static LogEndMarker readLogEnd(
+            DataDirectory directory, IncompletePartitionsFile incomplete, Consumer<String> onDamage)
+            throws IOException {
+        try {
+            return LogEndMarker.read(directory.root());
+        } catch (DamagedFileException damaged) {
+            incomplete.markAllIncomplete();
+            onDamage.accept(String.valueOf(damaged.getMessage()));
+            return LogEndMarker.create(directory.root());
+        }
+    }
+
+    private static CheckpointFile readCheckpoint(
+            DataDirectory directory, IncompletePartitionsFile incomplete, int partitions, Consumer<String> onDamage)
+            throws IOException {
+        CheckpointFile checkpointFile = CheckpointFile.NONE;
+        try {
+            checkpointFile = CheckpointFile.read(directory.checkpointFile());
+        } catch (DamagedFileException damaged) {
+            incomplete.markAllIncomplete();
+            onDamage.accept(String.valueOf(damaged.getMessage()));
+        }
+        return checkpointFile.namesAllFiles() ? checkpointFile : checkpointFile.withFiles(files(directory, partitions));
+    }
+
+    /**
+     * The numbers of the data files that exist: the partition's number, or Q for the hint file. They are needed if the
+     * mark is missing, damaged or from an older release, and so may not name all valid files.
+     */
+    private static List<Integer> files(DataDirectory directory, int partitions) {
+        return IntStream.rangeClosed(0, partitions)
+                .filter(number -> !Files.notExists(
+                        number == partitions ? directory.hintsFile() : directory.partitionFile(number)))
+                .boxed()
+                .toList();
+    }
+}

@@ -1,0 +1,213 @@
+package dev.gramme.sim.clients.rest;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.codec.ContextToken;
+import dev.gramme.protocol.dataplane.Explanation;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
+import dev.gramme.sim.checks.OwnersCopies;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.RareCase;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Write;
+import io.smallrye.mutiny.Uni;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Serves the REST API in place of a node, for one attempt at a write. */
+final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks {
+    static {
+        // The first Uni of a process loads what may be loaded only once. Simulations run side by side.
+        Uni.createFrom().emitter(reply -> reply.complete(1)).await().indefinitely();
+    }
+
+    private static final ContextToken TOKENS = new ContextToken(Bytes.utf8("the key of a simulated cluster"));
+
+    private final SimCluster cluster;
+    private final NodeProcess process;
+    private final Write write;
+    private PutOutcome.@Nullable Written written;
+    private Runnable beforePut = () -> {};
+
+    RestCoordinator(SimCluster cluster, NodeProcess process, Write write) {
+        this.cluster = cluster;
+        this.process = process;
+        this.write = write;
+    }
+
+    /** Returns what the last step wrote, or found of an earlier attempt. */
+    PutOutcome.@Nullable Written written() {
+        return written;
+    }
+
+    @Override
+    public Uni<GetOutcome> get(GetCommand command) {
+        OwnersCopies copies =
+                new OwnersCopies(cluster, command.key(), process.view().ring());
+        return Uni.createFrom()
+                .emitter(reply -> process.get(command, outcome -> {
+                    // Only a conditional put reads first.
+                    if (outcome instanceof GetOutcome.Read read && !write.delete()) {
+                        beforePut = () -> cluster.denials().conditionHeld(copies, read);
+                    }
+                    reply.complete(outcome);
+                }));
+    }
+
+    @Override
+    public Uni<PutOutcome> put(PutCommand command) {
+        beforePut.run();
+        write.sees(cluster.history().pastOf(command));
+        return Uni.createFrom()
+                .emitter(reply -> process.put(command, outcome -> {
+                    written = outcome instanceof PutOutcome.Written done ? done : null;
+                    reply.complete(outcome);
+                }));
+    }
+
+    @Override
+    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        throw new UnsupportedOperationException("it serves one write");
+    }
+
+    @Override
+    public int partitions() {
+        return cluster.partitions();
+    }
+
+    @Override
+    public Uni<PutOutcome> renew(Renewal renewal) {
+        long asked = cluster.timeline().nowNanos();
+        return Uni.createFrom()
+                .emitter(reply -> process.renew(renewal, outcome -> {
+                    written = null;
+                    if (outcome instanceof PutOutcome.Written done) {
+                        written = earlier(renewal.replicaState(), done);
+                        PutCommand repeated = new PutCommand(
+                                renewal.key(), CausalContext.EMPTY, 0, Content.delete(), renewal.options());
+                        cluster.acknowledgements().answered(process.node(), repeated, written, asked);
+                    }
+                    reply.complete(outcome);
+                }));
+    }
+
+    /** The renewal stores an earlier attempt of the write at more nodes. */
+    private PutOutcome.Written earlier(VersionSet state, PutOutcome.Written stored) {
+        cluster.reached(RareCase.REPEATED_REQUEST_RECOGNISED);
+        Bytes idempotencyKey = Bytes.utf8(write.name());
+        Version there = state.find(idempotencyKey);
+        ReplacedWrite replaced = state.replaced().find(idempotencyKey);
+        if (there == null && replaced == null) {
+            return stored;
+        }
+        return new PutOutcome.Written(
+                there == null ? replaced.dot() : there.dot(),
+                there == null ? replaced.time() : there.time(),
+                stored.context(),
+                stored.coordinator(),
+                stored.acks(),
+                stored.hints(),
+                stored.siblings(),
+                0);
+    }
+
+    @Override
+    public Uni<ListOutcome> list(ListCommand command) {
+        throw new UnsupportedOperationException("writes list nothing");
+    }
+
+    @Override
+    public Uni<Explanation> explain(Key key) {
+        throw new UnsupportedOperationException("writes explain nothing");
+    }
+
+    @Override
+    public long nanoTime() {
+        return cluster.timeline().nowNanos();
+    }
+
+    @Override
+    public boolean spanSites() {
+        return cluster.sites().areApart();
+    }
+
+    @Override
+    public ClusterView view() {
+        return process.view();
+    }
+
+    @Override
+    public int replicas() {
+        return cluster.scenario().replicas();
+    }
+
+    @Override
+    public BucketProperties properties(String bucket) {
+        ConflictPolicy policy =
+                bucket.equals(Bucket.LAST_WRITE_WINS) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
+        return BucketProperties.builder(bucket)
+                .policy(policy)
+                .quorums(cluster.bucketQuorum(), cluster.bucketQuorum())
+                .time(1)
+                .build();
+    }
+
+    @Override
+    public SortedMap<String, BucketProperties> all() {
+        throw new UnsupportedOperationException("writes ask for one bucket");
+    }
+
+    @Override
+    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
+        throw new UnsupportedOperationException("writes change no bucket");
+    }
+
+    @Override
+    public Uni<TableAgreement.Outcome> changeTable(String prefix, TableAgreement.Change change) {
+        throw new UnsupportedOperationException("writes change no table");
+    }
+
+    @Override
+    public String encode(Key key, ClientContext context) {
+        return TOKENS.encode(key, context);
+    }
+
+    @Override
+    public ConflictPolicy policy(Key key) {
+        return properties(key.bucket()).policy();
+    }
+
+    @Override
+    public ClientContext decode(Key key, String encoded) {
+        return TOKENS.decode(key, encoded);
+    }
+
+    @Override
+    public void built(String bucket, Index index) {
+        throw new UnsupportedOperationException("these buckets have no indexes");
+    }
+}

@@ -1,0 +1,286 @@
+package dev.gramme.sim.cluster;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.replica.IncompletePartitions;
+import dev.gramme.protocol.dataplane.DataEffect;
+import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ShardMessage;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out the effects of a node's planes on the simulated disk and network. In production {@code runtime} does
+ * this.
+ */
+final class EffectRunner {
+    private final NodeProcess process;
+    private final SimNode node;
+    private final SimCluster cluster;
+    private final ClientRequests requests;
+    private final IncompletePartitions incompletePartitions;
+    private ClusterView view;
+    /** The addresses of the nodes that this one keeps connections to; null until the control plane publishes them. */
+    private @Nullable SortedMap<NodeId, String> peers;
+
+    EffectRunner(
+            NodeProcess process,
+            SimNode node,
+            ClientRequests requests,
+            IncompletePartitions incompletePartitions,
+            ClusterView view) {
+        this.process = process;
+        this.node = node;
+        this.cluster = node.cluster();
+        this.requests = requests;
+        this.incompletePartitions = incompletePartitions;
+        this.view = view;
+    }
+
+    ClusterView view() {
+        return view;
+    }
+
+    void run(int loop, Effect effect) {
+        if (effect instanceof ControlEffect ofControl) {
+            runControl(ofControl);
+        } else {
+            runData(loop, (DataEffect) effect);
+        }
+    }
+
+    private void runControl(ControlEffect effect) {
+        switch (effect) {
+            case ControlEffect.Send send -> send(send.to(), send.message(), send.deadlineNanos());
+            case ControlEffect.Observed observed -> cluster.count(observed.metricEvent(), observed.amount());
+            case ControlEffect.PublishView publish -> publish(publish.view());
+            case ControlEffect.PublishBuckets publish -> {
+                node.catalogueFile().save(publish.buckets());
+                process.note("publishes " + publish.changed());
+                process.postToDataPlanes(new DataEvent.BucketsChanged(publish.buckets()));
+            }
+            case ControlEffect.BucketSet set ->
+                node.catalogueFile().afterWrites(() -> node.run(process, () -> process.answer(set)));
+            case ControlEffect.PublishAccessKeys publish -> process.note(publish);
+            case ControlEffect.AccessKeysCompared compared -> process.answer(compared);
+            case ControlEffect.Contact contact ->
+                cluster.network().contact(node.id(), contact.address(), contact.message());
+            case ControlEffect.PublishPeers publish -> peers = publish.bridges();
+            case ControlEffect.PersistTopology keep -> {
+                if (keep.incompleteBefore() > 0) {
+                    process.note(keep);
+                    boolean holdsData = IntStream.range(0, cluster.partitions())
+                            .anyMatch(p -> !node.disk().visible().partition(p).isEmpty());
+                    node.disk().incompletePartitions().rejoins(holdsData);
+                    incompletePartitions.markAllIncomplete(keep.incompleteBefore());
+                }
+                node.topologyFile()
+                        .replace(
+                                keep.topology(),
+                                error -> process.post(new ControlEvent.TopologyPersisted(keep.sequence(), error)));
+            }
+            case ControlEffect.SaveEpochs write -> saveMarks(write);
+            case ControlEffect.SaveAttempt write -> node.disk().saveAttempt(write.attempt());
+            case ControlEffect.SettleActor settle -> node.dots().settle(settle.actorReuse());
+            case ControlEffect.Administered done -> requests.answer(done);
+            case ControlEffect.Followed followed ->
+                cluster.statefulSet().orElseThrow().decided(node, process, followed.decision());
+            case ControlEffect.ChangeRing change -> process.administer(change.command(), process::note);
+            case ControlEffect.Stop stop -> stop(stop);
+        }
+    }
+
+    private void saveMarks(ControlEffect.SaveEpochs write) {
+        boolean isRolledBack = write.witness() != null;
+        if (isRolledBack) {
+            process.note(write);
+            cluster.rollbacks().noticed(node.id());
+            node.dots().renewActor();
+            node.dots().renewHintActor();
+            incompletePartitions.markAllIncomplete(0);
+        }
+        if (write.isWiped()) {
+            incompletePartitions.markAllIncomplete(0);
+            IntStream.range(0, cluster.partitions()).forEach(node.disk().incompletePartitions()::markDamaged);
+        }
+        node.disk()
+                .saveMarks(
+                        write.epochs(),
+                        isSaved ->
+                                process.post(new ControlEvent.EpochsSaved(isRolledBack || write.isWiped(), isSaved)));
+    }
+
+    private void runData(int loop, DataEffect effect) {
+        switch (effect) {
+            case DataEffect.Send send -> send(send.to(), send.message(), send.deadlineNanos());
+            case DataEffect.Observed observed -> cluster.count(observed.metricEvent(), observed.amount());
+            case DataEffect.Persist persist -> persist(loop, persist);
+            case DataEffect.Read read -> process.read(loop, read.read());
+            case DataEffect.Resume resume -> process.post(loop, new DataEvent.Resumed(resume.id()));
+            case DataEffect.Answer answer -> requests.answer(answer);
+            case DataEffect.CaughtUp report -> {
+                cluster.ringChangeRules()
+                        .caughtUp(node.id(), loop, report.epoch(), requests.hasOlderThan(loop, report.epoch()));
+                process.post(new ControlEvent.LoopCaughtUp(loop, report.epoch()));
+            }
+            case DataEffect.TellControl told -> {
+                if (told.event() instanceof ControlEvent.PartitionReceived received) {
+                    cluster.ringChangeRules().received(node.id(), received);
+                    noteLoss(received.partition(), process.topologyOf(loop));
+                }
+                process.post(told.event());
+            }
+            case DataEffect.Overdue overdue -> process.transactions().settle(overdue.key(), overdue.lock());
+            case DataEffect.ExchangeEnded report -> process.note(report);
+            case DataEffect.VersionAltered altered -> process.note(altered);
+            case DataEffect.PurgeRoundEnded report -> process.note(report);
+        }
+    }
+
+    private void noteLoss(int partition, Topology topology) {
+        if (topology.settled().owners(partition).stream().noneMatch(topology::serves)) {
+            cluster.ringChangeRules().receivedWithoutSource(node, partition);
+            cluster.reached(RareCase.ALL_OWNERS_REMOVED);
+        }
+    }
+
+    private void publish(ClusterView published) {
+        ClusterView before = view;
+        ClusterView next = cluster.olderVersions().seenBy(node.id(), published);
+        view = next;
+        Topology now = next.topology();
+        if (!now.equals(before.topology())) {
+            process.note(now);
+            cluster.rings().published(node, before.topology(), now);
+            cluster.ringChangeRules().published(node.id(), now);
+            if (now.serves(node.id())) {
+                cluster.readability().readsFrom(node.id(), before.ring(), next.ring());
+                cluster.localWrites().readsFrom(before.ring(), next.ring());
+            }
+        }
+        process.note(next.liveness());
+        process.postToDataPlanes(new DataEvent.ViewChanged(next));
+        process.releaseHeldMessages();
+        cluster.reachableQuorums().observe();
+    }
+
+    /** Stops a node that is no longer a member, as the control plane asks. It must never stop a member. */
+    private void stop(ControlEffect.Stop stop) {
+        process.note(stop);
+        if (cluster.rings().settled().members().containsKey(node.id())) {
+            throw new IllegalStateException(node.id() + " is a member and stops: " + stop);
+        }
+        cluster.timeline().after(0, () -> node.run(process, node::stopCleanly));
+    }
+
+    private void send(NodeId to, Message message, long localDeadlineNanos) {
+        if (message instanceof Message.Sync sync && sync.buckets() != null) {
+            cluster.catalogue().sent(sync.buckets());
+        }
+        if (to.equals(node.id())) {
+            boolean isOfStreams = message instanceof ShardMessage
+                    || ((message instanceof Message.ReplicaPutReply || message instanceof Message.Progress)
+                            && Catalogue.of(node.buckets()).hasAny(Catalogue.Kind.STREAMED));
+            if (!(message instanceof IndexRequest || message instanceof IndexReply || isOfStreams)) {
+                throw new IllegalStateException(node.id() + " sends to itself: " + message);
+            }
+            process.receive(node.id(), message);
+            return;
+        }
+        partsOf(message).forEach(part -> record(to, part));
+        String known = peers == null ? SimNode.address(to, 0) : peers.get(to);
+        Message understood = cluster.olderVersions().translate(node.id(), to, message);
+        if (known == null || understood == null) {
+            process.undeliverable(to, message);
+        } else {
+            long deadlineNanos = localDeadlineNanos == Effects.NO_DEADLINE
+                    ? Effects.NO_DEADLINE
+                    : cluster.timeline().nowNanos()
+                            + localDeadlineNanos
+                            - node.now().nanos();
+            cluster.network().send(node.id(), to, known, understood, deadlineNanos);
+        }
+    }
+
+    /** Returns the messages of a bundle, or else the message itself. */
+    static List<? extends Message> partsOf(Message message) {
+        if (message instanceof Message.Requests requests) {
+            return requests.all();
+        }
+        return message instanceof Message.Replies replies ? replies.all() : List.of(message);
+    }
+
+    private void record(NodeId to, Message message) {
+        if (message instanceof Message.ReplicaPutReply reply) {
+            cluster.acknowledgements().replied(node.id(), to, reply);
+        }
+        if (message instanceof Message.CoordinatePut put) {
+            requests.recordForwarded(put);
+        }
+        cluster.votes().sent(node.id(), to, message);
+        cluster.rollbacks().sent(node.id(), to, message);
+        cluster.ringChangeRules().sent(node.id(), to, message);
+    }
+
+    /** Whether this node was removed by force, and others have purged the partition without its promise. */
+    private boolean missedPurgeWhileRemoved(int partition) {
+        PurgeFence promised = node.disk().visible().promisedFence(partition);
+        return cluster.history().losses().removed().contains(node.id())
+                && cluster.nodes().stream()
+                        .anyMatch(other ->
+                                other.disk().visible().purgedFence(partition).isNewerThan(promised));
+    }
+
+    private void persist(int loop, DataEffect.Persist persist) {
+        boolean mustDiscard = false;
+        for (Mutation mutation : persist.mutations()) {
+            cluster.acknowledgements().written(mutation);
+            if (mutation instanceof Mutation.PromiseFence promise && missedPurgeWhileRemoved(promise.partition())) {
+                mustDiscard = true;
+                cluster.history()
+                        .losses()
+                        .recordMissedPurge(
+                                node.id(),
+                                key -> cluster.partitionOf(key) == promise.partition(),
+                                process.startedNanos());
+            }
+        }
+        if (!mustDiscard) {
+            cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
+        }
+        if (persist.mutations().stream().anyMatch(Mutation.QuarantinePartition.class::isInstance)) {
+            cluster.history()
+                    .losses()
+                    .recordQuarantine(
+                            node.id(),
+                            process.startedNanos(),
+                            cluster.timeline().nowNanos());
+        }
+        boolean accepted = node.disk()
+                .append(
+                        persist.mutations(),
+                        () -> process.post(loop, new DataEvent.Persisted(persist.writeId())),
+                        () -> {
+                            process.post(loop, new DataEvent.PersistFailed(persist.writeId(), false));
+                            cluster.timeline()
+                                    .after(NodeProcess.QUEUEING_NANOS * 2, () -> node.run(process, node::crash));
+                        });
+        if (!accepted) {
+            process.post(loop, new DataEvent.PersistFailed(persist.writeId(), true));
+            process.selfChanged();
+        }
+    }
+}
