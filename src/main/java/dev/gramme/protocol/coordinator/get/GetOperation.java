@@ -55,6 +55,14 @@ public final class GetOperation extends Operation {
     /** How often a get checks whether an overloaded owner can be asked. */
     private static final int OVERLOAD_POLL_MILLIS = 20;
 
+    private enum Phase {
+        /** The client waits for its answer. */
+        READING,
+        /** The client has its answer. The get lingers for the replicas that are still silent, to repair them. */
+        ANSWERED,
+        ENDED
+    }
+
     private final GetRequest request;
 
     /** Charges the merged state to the request's memory. It is also the request's requester, around the real client. */
@@ -69,10 +77,7 @@ public final class GetOperation extends Operation {
     /** The client's deadline; after the answer, the end of the wait for replicas to repair. */
     private long deadlineNanos;
 
-    /** Set when nothing is left to do. That may be later than {@link #isAnswered}, because of read repair. */
-    private boolean isFinished;
-
-    private boolean isAnswered;
+    private Phase phase = Phase.READING;
 
     private GetOperation(
             long id,
@@ -194,10 +199,10 @@ public final class GetOperation extends Operation {
     private void noteReply(ReadAttempt attempt, PurgeFence purgedFence, EventContext event) {
         // The replica may have purged tombstones since others answered. Their states could hold deleted values and no
         // longer count, so further replicas must be asked.
-        if (attempts.purged(purgedFence, event) && !isAnswered) {
+        if (attempts.purged(purgedFence, event) && phase == Phase.READING) {
             askUntilEnough(event);
         }
-        if (!isAnswered) {
+        if (phase == Phase.READING) {
             context.hedging().answered(RequestKind.READ, attempt.node, attempt.askedNanos, event);
         }
     }
@@ -218,7 +223,7 @@ public final class GetOperation extends Operation {
     }
 
     private void replaceUnlessComplete(ReadAttempt attempt, EventContext event) {
-        if (attempt.state != ReadAttempt.State.COMPLETE && !isAnswered) {
+        if (attempt.state != ReadAttempt.State.COMPLETE && phase == Phase.READING) {
             askUntilEnough(event);
         }
         answerIfDecided(event);
@@ -232,7 +237,7 @@ public final class GetOperation extends Operation {
                 attempts.refused(attempt);
             }
         }
-        if (!isAnswered) {
+        if (phase == Phase.READING) {
             replicas.updateCandidates(event);
             askUntilEnough(event);
         }
@@ -242,13 +247,13 @@ public final class GetOperation extends Operation {
     @Override
     public void wake(EventContext event) {
         if (event.nanos() >= deadlineNanos) {
-            if (!isAnswered) {
+            if (phase == Phase.READING) {
                 answerIfDecided(event);
             }
-            if (!isAnswered) {
+            if (phase == Phase.READING) {
                 answerFailed(Failure.TIMEOUT, " replicas answered before the deadline", event);
             }
-            if (!isFinished) {
+            if (phase == Phase.ANSWERED) {
                 finish(event);
             }
             return;
@@ -314,22 +319,22 @@ public final class GetOperation extends Operation {
     private void answerIfDecided(EventContext event) {
         // If a digest has not become an answer that counts, another replica may be needed. That may be this node, whose
         // state arrives at once and may match further digests, so repeat.
-        while (replicas.resolveDigests(event) && !isAnswered) {
+        while (replicas.resolveDigests(event) && phase == Phase.READING) {
             askUntilEnough(event);
         }
-        if (!isAnswered && !request.strict()) {
+        if (phase == Phase.READING && !request.strict()) {
             for (NodeId owner : owners.unasked(event.cluster().view())) {
                 replicas.askIfPossible(owner, event);
             }
         }
         Ring ring = event.cluster().view().ring();
-        // Nothing was found, but an owner's copy is damaged or unreadable. "Not found" could hide a lost value, so ask
-        // all other owners, and fail unless one of them has the key or an intact copy.
-        if (!isAnswered && attempts.isAbsenceInDoubt(ring)) {
+        // Nothing was found, but an owner's replica is damaged or unreadable. "Not found" could hide a lost value, so ask
+        // all other owners, and fail unless one of them has the key or is intact.
+        if (phase == Phase.READING && attempts.isAbsenceInDoubt(ring)) {
             replicas.askRemainingOwners(event);
         }
         GetTracker tracker = attempts.tracker();
-        if (!isAnswered) {
+        if (phase == Phase.READING) {
             if (!memory.reserve(tracker.merged())) {
                 abandon(event);
             } else if (attempts.isAbsenceInDoubt(ring)) {
@@ -343,7 +348,7 @@ public final class GetOperation extends Operation {
                         Failure.UNAVAILABLE, " replicas answered" + Admission.whyNoMore(tracker.incomplete()), event);
             }
         }
-        if (isAnswered && !isFinished && tracker.waiting() == 0) {
+        if (phase == Phase.ANSWERED && tracker.waiting() == 0) {
             finish(event);
         }
     }
@@ -373,7 +378,7 @@ public final class GetOperation extends Operation {
     }
 
     private void answerRead(EventContext event) {
-        isAnswered = true;
+        phase = Phase.ANSWERED;
         schedule.stop();
         deadlineNanos = Math.min(deadlineNanos, event.nanosIn(LINGER_MILLIS));
         VersionSet merged = attempts.result();
@@ -409,7 +414,7 @@ public final class GetOperation extends Operation {
     }
 
     private void answerFailed(GetOutcome.Failed failed, EventContext event) {
-        isAnswered = true;
+        phase = Phase.ANSWERED;
         schedule.stop();
         event.out()
                 .count(
@@ -421,15 +426,14 @@ public final class GetOperation extends Operation {
 
     /** Ends at once and repairs nothing, so that the states are no longer held. */
     private void abandon(EventContext event) {
-        isAnswered = true;
-        isFinished = true;
+        phase = Phase.ENDED;
         schedule.stop();
         request.requester().answer(GetOutcome.NO_MEMORY, event);
     }
 
     /** Ends the get, and repairs the stale replicas if at least two have answered. */
     private void finish(EventContext event) {
-        isFinished = true;
+        phase = Phase.ENDED;
         GetTracker tracker = attempts.tracker();
         if (tracker.replies() + tracker.incomplete() > 1) {
             VersionSet settled = tracker.merged().applyPolicy(event.cluster().policy(request.key()));
@@ -452,12 +456,12 @@ public final class GetOperation extends Operation {
 
     @Override
     public boolean isAnswered() {
-        return isAnswered;
+        return phase != Phase.READING;
     }
 
     @Override
     public boolean isFinished() {
-        return isFinished;
+        return phase == Phase.ENDED;
     }
 
     @Override

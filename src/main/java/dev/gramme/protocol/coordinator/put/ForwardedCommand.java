@@ -47,7 +47,7 @@ public final class ForwardedCommand extends Operation {
         WAITING,
         /** Only an answer, a new view or the deadline can lead on. */
         NO_CANDIDATE_LEFT,
-        /** The outcome is held back while another copy may still be taken. */
+        /** The outcome is held back while a duplicate may still be taken. */
         DECIDED,
         /** The client has its answer, or an operation at this node has taken over. */
         ENDED
@@ -56,7 +56,6 @@ public final class ForwardedCommand extends Operation {
     private record Decision(PutOutcome outcome, ForwardAttempt winner) {}
 
     private final CommandRequest request;
-
     private final CoordinatorContext context;
     private final ForwardCandidates candidates;
 
@@ -81,7 +80,6 @@ public final class ForwardedCommand extends Operation {
                 request.partition(),
                 event.cluster().purgeFences().fence(request.partition()));
         this.request = request;
-
         this.refusal = refusal;
         this.context = context;
         this.candidates = new ForwardCandidates(this, request, beganNanos, event, context);
@@ -148,7 +146,6 @@ public final class ForwardedCommand extends Operation {
             }
             if (!candidate.equals(context.self())) {
                 event.out().count(candidates.hasSent() ? MetricEvent.PUT_FORWARD_RETRIED : MetricEvent.PUT_FORWARDED);
-
                 forward(candidate, event);
                 return;
             }
@@ -263,7 +260,7 @@ public final class ForwardedCommand extends Operation {
                 failedAt(attempt, event);
             }
             // The proposer has refused because of the command itself, as when its condition does not hold. Any other
-            // proposer would do the same, so this is the outcome, even if another copy is unanswered.
+            // proposer would do the same, so this is the outcome, even if a duplicate is unanswered.
             case PutOutcome.Failed failed
             when request.isStrong() && failed.failure().isSameEverywhere() -> decide(failed, attempt, event);
             case PutOutcome.Failed failed -> {
@@ -299,7 +296,7 @@ public final class ForwardedCommand extends Operation {
         wake(event);
     }
 
-    /** Returns when the client may learn the outcome: once no other copy of a hedged write can still be taken. */
+    /** Returns when the client may learn the outcome: once no duplicate of a hedged write can still be taken. */
     private long releaseNanos() {
         boolean isDuplicateLeft =
                 isHedged && !request.isRead() && !candidates.silent().isEmpty();
@@ -386,7 +383,6 @@ public final class ForwardedCommand extends Operation {
     /** Tries the next candidate at once if all silent ones are suspected or down, or if none was left before. */
     @Override
     public void viewChanged(EventContext event) {
-
         if (isUndecided()
                 && (phase == Phase.NO_CANDIDATE_LEFT
                         || candidates.silentNodes().noneMatch(event.cluster().view()::isReadable))) {
