@@ -24,7 +24,8 @@ class BrowserOrigins {
 
     void registerFilter(@Observes Filters filters) {
         if (!allowed.isEmpty()) {
-            filters.register(this::filter, KeyPathFilter.PRIORITY + 1);
+            // Before any filter that refuses, because a browser hides a refusal that lacks these headers.
+            filters.register(this::filter, KeyPathFilter.PRIORITY + 2);
         }
     }
 

@@ -328,7 +328,8 @@ public final class GetOperation extends Operation {
             }
         }
         Ring ring = event.cluster().view().ring();
-        // Nothing was found, but an owner's replica is damaged or unreadable. "Not found" could hide a lost value, so ask
+        // Nothing was found, but an owner's replica is damaged or unreadable. "Not found" could hide a lost value, so
+        // ask
         // all other owners, and fail unless one of them has the key or is intact.
         if (phase == Phase.READING && attempts.isAbsenceInDoubt(ring)) {
             replicas.askRemainingOwners(event);
